@@ -1,4 +1,5 @@
 // Runs jobs side by side, and those of one key in order.
+import { types } from "node:util";
 import { Dead, Retry } from "./errors.js";
 
 /** @import { Handler } from "../index.js" */
@@ -7,6 +8,17 @@ import { Dead, Retry } from "./errors.js";
 
 /** The milliseconds in which a job that was told to stop is expected to do so. */
 export const STOP_GRACE = 5000;
+
+/**
+ * Some values show that a handler has not done its job, although it has returned.
+ * @param {unknown} value @returns {Outcome}
+ */
+function outcomeOf(value) {
+  if (types.isGeneratorObject(value)) {
+    return { failed: true, value: new TypeError("the handler has returned a generator, which nobody runs") };
+  }
+  return { failed: value instanceof Error, value };
+}
 
 /** It outlives connections, so that a job that is still running keeps its key from its own repeat. */
 export class Dispatcher {
@@ -109,7 +121,7 @@ export class Dispatcher {
     let outcome;
     try {
       await undefined; // a handler that throws at once must not end its job inside the loop that started it
-      outcome = { failed: false, value: await this.#handler(delivery.job) };
+      outcome = outcomeOf(await this.#handler(delivery.job));
     } catch (error) {
       outcome = { failed: true, value: error };
     }

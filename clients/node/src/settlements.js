@@ -97,10 +97,7 @@ export class Settlements {
     const { correlationData } = delivery;
     const room =
       this.#connection.maxPacketSize - ENVELOPE_BYTES - Buffer.byteLength(topic) - (correlationData?.length ?? 0);
-    if (room < 0) {
-      this.#cannotReply(delivery, "it exceeds the broker's Maximum Packet Size");
-      return this.#settle(delivery, outcome);
-    }
+    if (room < 0) return this.#settleUnanswered(delivery, outcome, "it exceeds the broker's Maximum Packet Size");
     /** @type {Buffer} */
     let payload = Buffer.alloc(0);
     let problem = outcome.failed ? cause(outcome.value) : "";
@@ -117,9 +114,19 @@ export class Settlements {
     this.replying++;
     this.#connection.publish(topic, payload, properties, (refusal) => {
       this.replying--;
-      if (refusal) this.#cannotReply(delivery, refusal);
-      this.#settle(delivery, outcome);
+      if (refusal) this.#settleUnanswered(delivery, outcome, refusal);
+      else this.#settle(delivery, outcome);
     });
+  }
+
+  /**
+   * A job whose reply is lost is not done. It cannot be retried in order if its successors may have begun.
+   * @param {Delivery} delivery @param {Outcome} outcome @param {string} why
+   */
+  #settleUnanswered(delivery, outcome, why) {
+    this.#cannotReply(delivery, why);
+    const Failure = this.#isPipelined() ? Dead : Retry;
+    this.#settle(delivery, outcome.failed ? outcome : { failed: true, value: new Failure(`cannot reply: ${why}`) });
   }
 
   /** @param {Delivery} delivery @param {string} why */

@@ -15,6 +15,9 @@ export async function work(group, handler, options = {}) {
   if (typeof handler !== "function" || handler.constructor.name.endsWith("GeneratorFunction")) {
     throw new TypeError("handler: allowed is a function that takes a job, and does not yield");
   }
+  if (handler.length > 1) {
+    throw new TypeError("handler: it gets only the job and no callback; return a promise that settles with the job");
+  }
   const settings = new Settings(group, options);
   const dispatcher = new Dispatcher(settings, handler);
   const stop = () => (dispatcher.stopping = true);

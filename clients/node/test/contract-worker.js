@@ -18,6 +18,9 @@ async function handle(job) {
   if (verb === "fail" && job.attempt === 1) throw new Error("not yet");
   if (verb === "later" && job.attempt === 1) throw new Retry("busy", { after: 3_600_000 });
   if (verb === "broken") throw new Error(`no such\n\0\uffffmeter${"\u{1f600}".repeat(20_000)}`);
+  if (verb === "returned") return new Dead("returned, not thrown");
+  if (verb === "lazy") return (function* () {})();
+  if (verb === "unawaited") return sleep(1).then(() => Promise.reject(new Dead("it has run")));
   if (verb === "dead") throw new Dead("hopeless");
   if (verb === "describe") {
     note([job.id, job.key, job.topic, job.publisher, job.time.getUTCFullYear(), job.properties.time].join(" "));

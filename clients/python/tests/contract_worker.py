@@ -25,6 +25,10 @@ def note(event: str) -> None:
         events.write(f"{event}\n")
 
 
+async def fail_later() -> None:
+    raise rotamq.Dead("it has run")
+
+
 def finish(job: rotamq.Job) -> object:
     name = job.payload.decode()
     match name.partition("-")[0]:
@@ -34,6 +38,12 @@ def finish(job: rotamq.Job) -> object:
             raise rotamq.Retry("busy", after=3600)
         case "broken":
             raise ValueError("no such\n\0\uffffmeter" + "\U0001f600" * 20_000)
+        case "returned":
+            return rotamq.Dead("returned, not thrown")
+        case "lazy":
+            return (note(each) for each in ["never"])
+        case "unawaited":
+            return fail_later()
         case "dead":
             raise rotamq.Dead("hopeless")
         case "describe":

@@ -7,6 +7,7 @@ import math
 import threading
 from collections import deque
 from collections.abc import Awaitable, Callable
+from concurrent.futures import Future
 from dataclasses import dataclass
 from queue import SimpleQueue
 from typing import Any
@@ -169,7 +170,7 @@ class Dispatcher:
             self._loop.call_soon(self._returned, *self._from_threads.popleft())
 
     def _returned(self, delivery: Delivery, result: object, error: BaseException | None) -> None:
-        if isinstance(result, Awaitable):  # as from a lambda around an async function, which has not run yet
+        if isinstance(result, Awaitable | Future):  # as from a lambda around an async function, which has not run yet
             self._await(delivery, lambda: result)
         else:
             self._finish(delivery, result, error)
@@ -177,7 +178,10 @@ class Dispatcher:
     def _await(self, delivery: Delivery, call: Callable[[], Any]) -> None:
         async def run() -> tuple[object, BaseException | None]:
             try:
-                return await call(), None
+                result = call()
+                while isinstance(result, Awaitable | Future):  # a handler may return work that is still to be done
+                    result = await (asyncio.wrap_future(result) if isinstance(result, Future) else result)
+                return result, None
             except (Exception, SystemExit) as error:
                 return None, error
 
@@ -197,6 +201,10 @@ class Dispatcher:
         if delivery.timed_out:
             # A handler that sees `cancelled` may simply return, with its work half done.
             result, error = None, Retry(f"it ran for longer than the timeout of {self._settings.timeout:g} s")
+        elif isinstance(result, BaseException):  # `return` for `raise`
+            result, error = None, result
+        elif inspect.isgenerator(result) or inspect.isasyncgen(result):
+            result, error = None, TypeError("the handler has returned a generator, which nobody runs")
         if delivery.released:
             self._totals["abandoned"] += 1
         else:

@@ -126,8 +126,7 @@ class Settlements:
             self._connection.max_packet_size - _ENVELOPE_BYTES - len(topic.encode()) - len(delivery.correlation or b"")
         )
         if room < 0:
-            log.warning("cannot reply to %s: it exceeds the broker's Maximum Packet Size", delivery)
-            self._settle(delivery, error)
+            self._settle_unanswered(delivery, error, "it exceeds the broker's Maximum Packet Size")
             return
         payload, problem = b"", "" if error is None else cause(error)
         try:
@@ -139,12 +138,19 @@ class Settlements:
         def acknowledged(answer: Answer) -> None:
             self.replying -= 1
             if answer.code >= 0x80:
-                log.warning("cannot reply to %s: %s", delivery, printable(answer.reason))
-            self._settle(delivery, error)
+                self._settle_unanswered(delivery, error, answer.reason)
+            else:
+                self._settle(delivery, error)
 
         self.replying += 1
         pairs = [("error", printable(problem, 300))] if problem else []
         self._connection.publish(topic, payload, pairs, delivery.correlation, acknowledged)
+
+    def _settle_unanswered(self, delivery: Delivery, error: BaseException | None, why: str) -> None:
+        """A job whose reply is lost is not done. It cannot be retried in order if its successors may have begun."""
+        log.warning("cannot reply to %s: %s", delivery, printable(why))
+        failure = Dead if self._is_pipelined() else Retry
+        self._settle(delivery, failure(f"cannot reply: {why}") if error is None else error)
 
     def _settle(self, delivery: Delivery, error: BaseException | None) -> None:
         if delivery not in self.unsettled:

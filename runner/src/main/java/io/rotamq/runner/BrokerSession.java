@@ -247,7 +247,7 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
                 || outcome instanceof Outcome.Retry && !delivery.isLastAttempt()) {
             settle(delivery, outcome);
         } else {
-            accepted().replies().reply(delivery, outcome, () -> settle(delivery, outcome));
+            accepted().replies().reply(delivery, outcome, result -> settle(delivery, result));
             limitReading();
         }
     }

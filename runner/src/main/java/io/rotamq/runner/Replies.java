@@ -12,6 +12,7 @@ import io.netty.handler.codec.mqtt.MqttQoS;
 import io.rotamq.runner.handler.Outcome;
 import io.rotamq.tools.client.Packets;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Answers one connection's requests with their jobs' output. Used on the event loop only. */
@@ -43,8 +44,8 @@ final class Replies {
         maxPacketBytes = limit > 0 ? limit : Integer.MAX_VALUE;
     }
 
-    /** Replies to a request that has ended for good, and then runs {@code settle}. */
-    void reply(ReceivedJob delivery, Outcome outcome, Runnable settle) {
+    /** Replies to a request that has ended for good, and then has it settled. */
+    void reply(ReceivedJob delivery, Outcome outcome, Consumer<Outcome> settle) {
         Address to = Objects.requireNonNull(delivery.replyTo);
         int envelope =
                 HEADER_BYTES
@@ -64,8 +65,7 @@ final class Replies {
                 };
         String text = error == null ? null : printable(error);
         if (envelope + (text == null ? 0 : text.getBytes(UTF_8).length) > maxPacketBytes) {
-            failed(delivery, "it exceeds the broker's Maximum Packet Size");
-            settle.run();
+            settle.accept(unsent(delivery, outcome, "it exceeds the broker's Maximum Packet Size"));
             return;
         }
         if (output.length > room) {
@@ -75,20 +75,34 @@ final class Replies {
         if (delivery.packetId == 0) {
             // Nothing limits requests at QoS 0, so a PUBACK could be behind any number of them.
             publishes.sendAtQos0(packet(0, to, payload, text));
-            settle.run();
+            settle.accept(outcome);
             return;
         }
         publishes.send(
                 packetId -> packet(packetId, to, payload, text),
                 pubAck -> {
-                    if (Packets.reasonCode(pubAck) >= Packets.FAILURE) {
-                        failed(
-                                delivery,
-                                Packets.reason(pubAck)
-                                        + AccessRule.toPublish(to.topic()).advice(pubAck));
+                    if (Packets.reasonCode(pubAck) < Packets.FAILURE) {
+                        settle.accept(outcome);
+                        return;
                     }
-                    settle.run();
+                    String advice = AccessRule.toPublish(to.topic()).advice(pubAck);
+                    settle.accept(unsent(delivery, outcome, Packets.reason(pubAck) + advice));
                 });
+    }
+
+    /**
+     * A job whose reply is lost is not done. It is retried only if its successors wait at the
+     * broker, since those that are here may have begun.
+     */
+    private Outcome unsent(ReceivedJob delivery, Outcome outcome, String reason) {
+        failed(delivery, reason);
+        if (!(outcome instanceof Outcome.Done)) {
+            return outcome;
+        }
+        String cause = "cannot reply: " + reason;
+        return delivery.isRetriedByBroker() && !delivery.partitionOrdered
+                ? new Outcome.Retry(cause, null)
+                : new Outcome.Dead(cause);
     }
 
     private void failed(ReceivedJob delivery, String cause) {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
@@ -282,6 +283,40 @@ class WorkerContractIT {
         group.run("acl", "remove", rule);
 
         worker.await("start done 1", "end done");
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "RUNNER")
+    void aReturnedErrorOrUnfinishedWorkIsNotDone(WorkerKind kind) throws IOException {
+        create("--max-attempts=1");
+        group.publish("a", "returned", "lazy", "unawaited");
+
+        group.start(kind, "until-empty=true").assertExits(0, "stopped: 0 done");
+
+        assertThat(group.json("groups", "dead-letters", group.name).toString())
+                .contains("returned, not thrown", "returned a generator", "it has run");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "RUNNER, key_shared, 2", "PYTHON, key_shared, 2", "NODE, key_shared, 2",
+        "RUNNER, failover, 1", "PYTHON, failover, 1", "NODE, failover, 1"
+    })
+    void aJobWhoseReplyIsRefusedIsNotDone(WorkerKind kind, String type, int attempts)
+            throws IOException {
+        create("--type=" + type, "--max-attempts=2", QUICK_RETRY);
+        String closed = "closed/" + group.name;
+        group.run("acl", "add", closed, "--deny", "--action=publish", "--before=1");
+        try (RawClient asker = client("")) {
+            asker.publish(message("a", "done").with(Property.RESPONSE_TOPIC, closed));
+        }
+
+        ContractWorker worker = group.start(kind, "reply=closed/+", "until-empty=true");
+
+        worker.assertExits(0, "cannot reply");
+        assertThat(worker.events()).filteredOn("end done"::equals).hasSize(attempts);
+        assertThat(group.json("groups", "dead-letters", group.name).toString())
+                .contains("cannot reply");
     }
 
     @ParameterizedTest

@@ -17,6 +17,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.Scanner;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -54,7 +55,6 @@ class HttpAnswersIT {
                     425 |     | 1 done, 1 retried, 0 dead
                     413 | 0.1 | 1 done, 1 retried, 0 dead
                     413 |     | 0 done, 0 retried, 1 dead
-                    303 |     | 1 done, 0 retried, 0 dead
                     """)
     void aStatusMeansWhatTheStandardSays(int status, String retryAfter, String result)
             throws IOException {
@@ -64,6 +64,22 @@ class HttpAnswersIT {
 
             work.awaitLog(result);
             assertThat(endpoint.requests).hasSize(result.contains("1 retried") ? 2 : 1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {302, 303, 304, 307})
+    void aRedirectPausesTheRunnerAndFinishesNoJob(int status) throws IOException {
+        AtomicInteger answer = new AtomicInteger(status);
+        try (var endpoint = new ScriptedEndpoint((_, _) -> answer.get());
+                var work = pool.work(STATUS, endpoint.option())) {
+            pool.publish(List.of("job"));
+            work.awaitLog("paused: the endpoint redirects: HTTP " + status);
+            assertThat(work.log()).doesNotContain("1 done");
+
+            answer.set(200);
+
+            work.awaitLog("1 done, 0 retried, 0 dead");
         }
     }
 

@@ -14,8 +14,7 @@ final class HttpOutcomes {
 
     static Outcome of(HttpConnection.Answer answer, Job job) {
         int status = answer.status();
-        // 303 points to the result of a POST that has been processed.
-        if (status / 100 == 2 || status == 303) {
+        if (status / 100 == 2) {
             if (job.maxOutputBytes() == 0) {
                 return Outcome.DONE;
             }
@@ -23,9 +22,10 @@ final class HttpOutcomes {
                     ? new Outcome.Done(answer.body())
                     : new Outcome.Retry("HTTP " + status + ", but the body was cut off", null);
         }
+        // Even a 303, which may point to a result, but as well to a login page.
         if (status < 400) {
             return Outcome.Ambiguous.likelyHandlersFault(
-                    "the endpoint redirects: HTTP " + status + "; give --http the final URL");
+                    "the endpoint redirects: HTTP %d; only 2xx means done, so give --http the final URL, or send a login with --header-file".formatted(status));
         }
         String body =
                 new String(answer.body(), 0, Math.min(answer.body().length, QUOTED_BYTES), UTF_8);
