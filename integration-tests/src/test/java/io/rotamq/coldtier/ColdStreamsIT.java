@@ -139,7 +139,34 @@ class ColdStreamsIT {
     }
 
     @Test
+    void aBackupRestoresAStreamThatWasDeletedAfterIt() throws IOException {
+        startWithTenMessages();
+        Path backup = directory.resolve("backup");
+        admin.backup(backup);
+        assertReceives(consumer(), 0, 10);
+        eventually(() -> operator.streams("delete eu-orders"));
+        // The tier's passes also delete what is due, so let some go by.
+        operator.streams("create eu-later --topic later --partitions 1");
+        for (int i = 1; i <= 2; i++) {
+            int files = 9 + 2 * i - 1;
+            publish("later", 0, 2);
+            eventually(() -> assertThat(segmentFiles()).hasSize(files));
+        }
+
+        data = directory.resolve("restored");
+        Backup.restore(backup, data.resolve("store"));
+        restart();
+
+        assertReceives(consumer(), 0, 10);
+    }
+
+    private void deleteObjectsAtOnce() {
+        location = new String[] {location[0], "storage.cold.delete-delay=0s"};
+    }
+
+    @Test
     void anOutageDelaysOffloadingAndReplayAndLosesNothing() throws IOException {
+        deleteObjectsAtOnce();
         startWithTenMessages();
         stop();
         Path unmounted = Files.move(archive, directory.resolve("unmounted"));
@@ -220,6 +247,7 @@ class ColdStreamsIT {
 
     @Test
     void aRestoredBackupCountsWhatRetentionHasDeletedSinceAndDeliversTheRest() throws IOException {
+        deleteObjectsAtOnce();
         startWithTenMessages();
         Path backup = directory.resolve("backup");
         admin.backup(backup);

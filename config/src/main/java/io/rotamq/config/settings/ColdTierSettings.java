@@ -69,7 +69,7 @@ public record ColdTierSettings(
             Setting.of(
                     "storage.cold.delete-delay",
                     NumericTypes.duration(Duration.ZERO, TEN_YEARS),
-                    "0s",
+                    "7d",
                     "How long an object is kept after retention or the deletion of its"
                             + " stream. Backups up to this age stay complete.");
     static final Setting<Long> CACHE =

@@ -10,9 +10,13 @@ import java.nio.ByteBuffer;
  *
  * @param sequence the order of deletions
  * @param since when the object became unused, in milliseconds since 1970
- * @param trimmedTo the end of the segment if retention removed it, otherwise 0
+ * @param trimmedTo the end of the segment if retention removed it; {@link #UPLOAD} for one whose
+ *     upload has not been committed; otherwise {@link #UNUSED}
  */
 record Deletion(long sequence, long since, long trimmedTo, String key) {
+    static final long UPLOAD = 0;
+    static final long UNUSED = -1;
+
     private static final int FIXED_BYTES = 3 * Long.BYTES;
 
     String log() {

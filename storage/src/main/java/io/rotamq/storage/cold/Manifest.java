@@ -114,7 +114,7 @@ final class Manifest {
      */
     synchronized Deletion beginUpload(Segment segment) throws IOException {
         Batch batch = new Batch();
-        Deletion rollback = putDeletion(batch, segment.key(), 0);
+        Deletion rollback = putDeletion(batch, segment.key(), Deletion.UPLOAD);
         write(batch);
         return rollback;
     }
@@ -156,7 +156,7 @@ final class Manifest {
     synchronized void delete(String log) throws IOException {
         trim(log, Long.MAX_VALUE);
         Batch batch = new Batch();
-        Deletion marker = putDeletion(batch, TrimMarker.key(log), 0);
+        Deletion marker = putDeletion(batch, TrimMarker.key(log), Deletion.UNUSED);
         write(batch);
         enqueue(marker);
         segments.remove(log);
@@ -185,6 +185,16 @@ final class Manifest {
         segmentsOf(log).values().forEach(segment -> batch.delete(Store.Kind.META, key(segment)));
         write(batch);
         segments.remove(log);
+    }
+
+    /** Moves a deletion to the end of the queue, as that of an object that is unused from now on. */
+    synchronized void postpone(Deletion deletion) throws IOException {
+        Batch batch = new Batch();
+        batch.delete(Store.Kind.META, key(deletion));
+        Deletion later = putDeletion(batch, deletion.key(), Deletion.UNUSED);
+        write(batch);
+        enqueue(later);
+        deletions.remove(deletion.sequence());
     }
 
     void deleted(Deletion deletion) throws IOException {

@@ -89,6 +89,11 @@ public final class TieredStore implements Logs {
                         .limit(DELETIONS_PER_PASS)
                         .toList();
         for (Deletion deletion : due) {
+            if (deletion.trimmedTo() == Deletion.UPLOAD) {
+                // If this store was restored, the upload went on, and later backups refer to it.
+                manifest.postpone(deletion);
+                continue;
+            }
             marker.require();
             // The trim marker comes second, because a full bucket has no room for it before.
             objects.delete(deletion.key());
@@ -97,6 +102,6 @@ public final class TieredStore implements Logs {
             }
             manifest.deleted(deletion);
         }
-        return due.size() == DELETIONS_PER_PASS;
+        return !due.isEmpty();
     }
 }

@@ -262,6 +262,27 @@ class ColdTierTest {
     }
 
     @Test
+    void restoringABackupFromDuringAnUploadLeavesALaterBackupComplete() throws IOException {
+        start(TierFixture.policy(10, 20, Duration.ofMinutes(5)), 100);
+        Path during = directory.resolve("during");
+        objects.afterUpload =
+                () -> {
+                    if (!during.toFile().exists()) {
+                        fixture.store.backup(during);
+                    }
+                };
+        fixture.maintain();
+        fixture.now = Instant.EPOCH.plusSeconds(300);
+        Path later = backup();
+
+        fixture.restartFrom(during);
+        fixture.maintain();
+        fixture.restartFrom(later);
+
+        fixture.assertRetainsFrom(0);
+    }
+
+    @Test
     void readsWithoutGapsWhileRecordsAreBeingOffloaded() throws IOException {
         start(TierFixture.SMALL, 3_000);
         CompletableFuture<Void> offloading = CompletableFuture.runAsync(fixture::maintain);
