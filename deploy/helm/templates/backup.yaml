@@ -25,16 +25,15 @@ spec:
             - name: backup
               image: {{ quote .Values.image }}
               command: [tini, -s, --, sh, -ec]
-              # A backup with a warning may lack messages, so it fails the job and displaces no other.
+              # An incomplete backup fails the job and displaces no other.
               args:
                 - |
                   cd /backups
                   rm -f {{ $name }}-*Z.zip.*.part
                   file={{ $name }}-`date -u +%Y%m%dT%H%M%SZ`
                   rotamq backup --download $file.zip --json --admin https://{{ $name }}-admin:8080 \
-                    --ca-file /etc/rotamq/ca.crt --token-file /etc/rotamq/token >/tmp/answer
-                  cat /tmp/answer
-                  grep -q '"warnings" *: *\[ *\]' /tmp/answer || { mv $file.zip {{ $name }}-incomplete.zip; exit 1; }
+                    --ca-file /etc/rotamq/ca.crt --token-file /etc/rotamq/token ||
+                    { [ ! -e $file.zip ] || mv $file.zip {{ $name }}-incomplete.zip; exit 1; }
                   ls {{ $name }}-????????T??????Z.zip | head -n -{{ $backup.keep | default 7 }} | xargs -r rm --
               resources:
                 requests: {cpu: 100m, memory: 256Mi}

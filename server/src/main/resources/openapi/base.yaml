@@ -43,6 +43,7 @@ paths:
     post:
       operationId: backup
       summary: Copy the broker's store, or all of its cluster's, to a directory on its machine
+      description: A cluster's backup that may lack acknowledged messages is kept, and answered with 503.
       x-body:
         type: object
         required: [directory]
@@ -54,18 +55,18 @@ paths:
         properties:
           directory: {type: string}
           stores: {type: array, items: {type: string}, description: Only in a cluster.}
-          warnings: {type: array, items: {type: string}, description: Why a cluster's backup may lack acknowledged messages.}
   /api/v1/backup/archive:
     post:
       operationId: downloadBackup
       summary: Take a backup of the broker or its cluster, and send it as one archive
+      description: Without idle-seconds, an archive that may lack acknowledged messages comes with the status 503.
       requestBody:
         content:
           application/json:
             schema:
               type: object
               properties:
-                idle-seconds: {type: integer, description: "Keeps the line from being silent for this long. The answer then has empty lines, a line of JSON with bytes or error, and the archive, and the backup counts only once it is reported as saved."}
+                idle-seconds: {type: integer, description: "Keeps the line from being silent for this long. The answer then has empty lines, a line of JSON with bytes and warnings or with error, and the archive, and the backup counts only once it is reported as saved."}
       responses:
         "200":
           description: A ZIP archive for rotamq restore. Its file rotamq-backup.json has the stores and warnings.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.server.cli.Cli;
+import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.ClusterNode;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.RawClient;
@@ -12,6 +13,11 @@ import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.TestCluster;
 import io.rotamq.testkit.process.BrokerLauncher;
 import io.rotamq.testkit.process.Commands;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -85,6 +91,45 @@ class ClusterBackupIT {
     private static void assertSessionsWhole(TestCluster cluster, String... sessions) {
         for (String session : sessions) {
             Traffic.assertSessionHas(cluster.node("n1").port(), session, MESSAGES);
+        }
+    }
+
+    @Test
+    void anIncompleteBackupIsKeptAndFailsHoweverItIsAskedFor() throws Exception {
+        try (TestCluster cluster = cluster(3)) {
+            cluster.start("n1", "n2", "n3");
+            cluster.awaitSettled();
+            cluster.stop("n2", "n3");
+            Admin admin = cluster.node("n1").admin();
+            Path archive = directory.resolve("backup.zip");
+
+            Cli copied = backUp(cluster.node("n1"));
+            Cli fetched =
+                    Cli.run("backup", "--download", archive.toString(), "--admin=" + admin.url());
+            HttpRequest request =
+                    HttpRequest.newBuilder(URI.create(admin.url() + "/api/v1/backup/archive"))
+                            .header("Content-Type", "application/json")
+                            .POST(BodyPublishers.ofString("{}"))
+                            .build();
+            HttpResponse<String> posted;
+            try (HttpClient http = HttpClient.newHttpClient()) {
+                posted = http.send(request, HttpResponse.BodyHandlers.ofString());
+            }
+
+            for (Cli each : List.of(copied, fetched)) {
+                assertThat(each.status()).isOne();
+                assertThat(each.out()).isEmpty();
+                assertThat(each.err()).contains("is incomplete", "may lack", "It is kept as");
+            }
+            assertThat(posted.statusCode()).isEqualTo(503);
+            assertThat(posted.body()).startsWith("PK");
+            assertThat(admin.metric("rotamq_storage_last_backup_timestamp_seconds")).isZero();
+            for (Path kept : List.of(backup(), archive)) {
+                String data = "--data=" + directory.resolve(Fresh.id());
+                Cli restored = Cli.run("restore", kept.toString(), data);
+                assertThat(restored.status()).isZero();
+                assertThat(restored.err()).contains("may lack");
+            }
         }
     }
 

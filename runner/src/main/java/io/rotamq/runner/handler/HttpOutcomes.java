@@ -25,7 +25,8 @@ final class HttpOutcomes {
         // Even a 303, which may point to a result, but as well to a login page.
         if (status < 400) {
             return Outcome.Ambiguous.likelyHandlersFault(
-                    "the endpoint redirects: HTTP %d; only 2xx means done, so give --http the final URL, or send a login with --header-file".formatted(status));
+                    "the endpoint redirects: HTTP %d; only 2xx means done, so give --http the final URL, or send a login with --header-file"
+                            .formatted(status));
         }
         String body =
                 new String(answer.body(), 0, Math.min(answer.body().length, QUOTED_BYTES), UTF_8);

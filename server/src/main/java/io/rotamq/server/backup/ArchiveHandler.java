@@ -42,6 +42,9 @@ public final class ArchiveHandler implements Route.Handler {
 
     private static final int HEARTBEATS_PER_LIMIT = 4;
 
+    /** The status of an archive that may lack messages. It is sent all the same. */
+    private static final int INCOMPLETE = 503;
+
     private final Durability durability;
     private final AtomicBoolean busy = new AtomicBoolean();
 
@@ -114,6 +117,9 @@ public final class ArchiveHandler implements Route.Handler {
     private Responder sender(Taken taken) {
         return exchange -> {
             try {
+                if (!taken.backup().warnings().isEmpty()) {
+                    exchange.status(INCOMPLETE);
+                }
                 exchange.header(BackupArchive.SIZE_HEADER, Long.toString(taken.bytes()));
                 exchange.limitIdleTime(DEFAULT_IDLE);
                 send(taken, exchange.stream("application/zip"));
@@ -136,10 +142,12 @@ public final class ArchiveHandler implements Route.Handler {
                 writeLine(out, new byte[0]);
             } while (!ended.copy().completeOnTimeout(false, pause, TimeUnit.MILLISECONDS).join());
             if (taking.isCompletedExceptionally()) {
-                writeLine(out, json("error", describe(taking.exceptionNow())));
+                writeLine(out, json(Map.of("error", describe(taking.exceptionNow()))));
             } else {
-                writeLine(out, json("bytes", taking.resultNow().bytes()));
-                send(taking.resultNow(), out);
+                Taken taken = taking.resultNow();
+                List<String> warnings = taken.backup().warnings();
+                writeLine(out, json(Map.of("bytes", taken.bytes(), "warnings", warnings)));
+                send(taken, out);
             }
         } finally {
             ended.join(); // it writes to the directory until then
@@ -153,8 +161,8 @@ public final class ArchiveHandler implements Route.Handler {
                 : failure.toString();
     }
 
-    private static byte[] json(String name, Object value) {
-        return JsonMapper.shared().writeValueAsBytes(Map.of(name, value));
+    private static byte[] json(Map<String, ?> fields) {
+        return JsonMapper.shared().writeValueAsBytes(fields);
     }
 
     private static void writeLine(OutputStream out, byte[] line) throws IOException {

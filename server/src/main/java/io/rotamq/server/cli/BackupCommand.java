@@ -6,11 +6,13 @@ import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.formats.text.FileErrors;
+import io.rotamq.server.status.Durability;
 import io.rotamq.tools.client.OptionValues;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -27,7 +29,8 @@ import tools.jackson.databind.JsonNode;
             "  rotamq backup --download monday.zip",
             "",
             "The broker goes on; the copy is as of one moment. rotamq restore makes a data"
-                    + " directory of it."
+                    + " directory of it. A cluster's backup that may lack messages is kept, but the"
+                    + " exit status is 1."
         })
 final class BackupCommand extends JsonApiCommand {
     /** The answer follows the last byte, which may come from another node. */
@@ -57,18 +60,26 @@ final class BackupCommand extends JsonApiCommand {
     @Override
     protected void execute(AdminClient broker) throws AdminClient.Failed {
         Path path = target.toAbsolutePath().normalize();
-        if (!download) {
-            print(broker.post("/api/v1/backup", Map.of("directory", path.toString()), PATIENCE));
-            return;
+        JsonNode backup =
+                download
+                        ? download(broker, path)
+                        : broker.post(
+                                "/api/v1/backup", Map.of("directory", path.toString()), PATIENCE);
+        List<String> warnings =
+                backup.path("warnings").valueStream().map(JsonNode::asString).toList();
+        if (!warnings.isEmpty()) {
+            throw new AdminClient.Failed(Durability.incomplete(path, warnings), ExitStatus.FAILED);
         }
-        if (Files.exists(path)) {
+        print(backup);
+    }
+
+    private JsonNode download(AdminClient broker, Path file) throws AdminClient.Failed {
+        if (Files.exists(file)) {
             throw new AdminClient.Failed(
-                    path + " exists: nothing is overwritten", ExitStatus.FAILED);
+                    file + " exists: nothing is overwritten", ExitStatus.FAILED);
         }
         try {
-            JsonNode manifest = new BackupDownload(broker, idleTimeout(), context).to(path);
-            print(manifest);
-            manifest.path("warnings").forEach(each -> context.warn(each.asString()));
+            return new BackupDownload(broker, idleTimeout(), context).to(file);
         } catch (IOException | StoreException e) {
             throw new AdminClient.Failed(
                     "the backup was not saved: " + FileErrors.describe(e), ExitStatus.FAILED);

@@ -48,6 +48,12 @@ public interface Durability {
      */
     record BackedUp(List<String> stores, List<String> warnings) {}
 
+    /** The error of a backup that has warnings. */
+    static String incomplete(Path kept, List<String> warnings) {
+        return "the backup is incomplete: %s. It is kept as %s; take another when all nodes are back"
+                .formatted(String.join("; ", warnings), kept);
+    }
+
     /**
      * As {@link #backup}.
      *

@@ -187,7 +187,9 @@ final class Manifest {
         segments.remove(log);
     }
 
-    /** Moves a deletion to the end of the queue, as that of an object that is unused from now on. */
+    /**
+     * Moves a deletion to the end of the queue, as that of an object that is unused from now on.
+     */
     synchronized void postpone(Deletion deletion) throws IOException {
         Batch batch = new Batch();
         batch.delete(Store.Kind.META, key(deletion));

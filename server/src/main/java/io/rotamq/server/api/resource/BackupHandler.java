@@ -15,7 +15,8 @@ import java.util.Map;
 
 /**
  * {@code POST /backup} with {@code {"directory": "/absolute/path"}}: a path on the broker's
- * machine, written with the broker's permissions.
+ * machine, written with the broker's permissions. An incomplete backup is kept, and answered with
+ * an error.
  */
 public record BackupHandler(Durability durability) implements Route.Handler {
     private static final String DIRECTORY = "directory";
@@ -31,10 +32,12 @@ public record BackupHandler(Durability durability) implements Route.Handler {
         } catch (StoreException e) {
             throw ApiException.conflict(FileErrors.describe(e));
         }
+        if (!backup.warnings().isEmpty()) {
+            throw ApiException.unavailable(Durability.incomplete(target, backup.warnings()));
+        }
         Map<String, Object> answer = new LinkedHashMap<>(Map.of(DIRECTORY, target.toString()));
         if (!backup.stores().isEmpty()) {
             answer.put("stores", backup.stores());
-            answer.put("warnings", backup.warnings());
         }
         return answer;
     }
