@@ -147,7 +147,7 @@ declare namespace Api {
       bytes: number;
 
       "publishers-slowed": boolean;
-      "dropping-oldest": boolean;
+      "slow-limit-reached": boolean;
     };
   }
   interface GroupSummary extends GroupBase {

@@ -103,9 +103,7 @@ components:
         spills: {type: boolean, description: Whether a long queue continues on disk}
         reason:
           type: string
-          description: >-
-            disk_quota, offline_grace, configured, key_limit, offline, offline_share_full, stalled, not_persistent,
-            migrating, paging_off or disk_full
+          description: disk_quota, configured, key_limit, not_persistent, migrating, paging_off or disk_full
         explanation: {type: string}
     ClientState:
       type: object

@@ -234,7 +234,7 @@ components:
         redispatched: {type: integer}
     GroupBacklog:
       type: object
-      required: [messages, bytes, lines, longest-line, keys-in-flight, publishers-slowed, dropping-oldest, retrying]
+      required: [messages, bytes, lines, longest-line, keys-in-flight, publishers-slowed, slow-limit-reached, retrying]
       properties:
         messages: {type: integer, description: "The backlog; if durable all unfinished jobs, the running ones too"}
         bytes: {type: integer}
@@ -242,7 +242,7 @@ components:
         longest-line: {type: integer}
         keys-in-flight: {type: integer}
         publishers-slowed: {type: boolean}
-        dropping-oldest: {type: boolean}
+        slow-limit-reached: {type: boolean}
         retrying: {type: integer}
     GroupTotals:
       allOf: [{$ref: "#/components/schemas/DeliveryCounts"}]

@@ -12,7 +12,7 @@ const KINDS = {
   partitions_unavailable: ["Unavailable", "bad"],
   moving_backlog: ["Moving", "warn"],
   changing: ["Changing", "warn"],
-  dropping: ["Dropping", "bad"],
+  refusing: ["Refusing", "bad"],
   no_workers: ["No workers", "bad"],
   workers_paused: ["Workers paused", "bad"],
   failing_jobs: ["Failing jobs", "bad"],
@@ -100,11 +100,11 @@ export function withDashboardFix(problem) {
 /** @param {Api.GroupBase} group */
 export function groupProblems({ problems, waiting }) {
   const all = problems.map(withDashboardFix);
-  if (waiting["dropping-oldest"])
+  if (waiting["slow-limit-reached"])
     all.push({
-      kind: "dropping",
-      text: "The oldest messages are dropped when the backlog is full",
-      fix: "Add workers.",
+      kind: "refusing",
+      text: "Slowing the publishers has not helped, so they are refused while the backlog is full",
+      fix: "Start workers, or look for a stuck one. If the group is abandoned, delete it.",
     });
   else if (waiting["publishers-slowed"])
     all.push({

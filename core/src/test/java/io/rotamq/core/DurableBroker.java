@@ -1,5 +1,7 @@
 package io.rotamq.core;
 
+import io.rotamq.core.lifecycle.ReplaceableSessions;
+import io.rotamq.mqtt.UserProperty;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Clock;
@@ -195,6 +197,16 @@ public final class DurableBroker {
                 ProtocolVersion version, boolean clean, long expiry, @Nullable Will will) {
             ConnectProperties properties = connectProperties(expiry, receiveMaximum, List.of());
             toBroker(new Connect(version, id, clean, 0, properties, will, null, null));
+            return this;
+        }
+
+        /** As the runner does, which asks the broker for a session that keeps its group. */
+        public Peer connectKeeping(String group) {
+            List<UserProperty> asks =
+                    List.of(new UserProperty(ReplaceableSessions.PROPERTY, group));
+            ConnectProperties properties = connectProperties(0, receiveMaximum, asks);
+            toBroker(
+                    new Connect(ProtocolVersion.MQTT_5, id, true, 0, properties, null, null, null));
             return this;
         }
 

@@ -304,7 +304,7 @@ class IncompleteViewTest {
                 new ClusterSettings(2_000, 1_000, 30_000, 2_000, 1_500, 100_000, replicated);
         world.statefulNodes = replicated ? Set.copyOf(NODES) : null;
         if (paged) {
-            world.paging = new CoreSettings.Paging(1L << 30, 300, 8, false, false, false);
+            world.paging = new CoreSettings.Paging(1L << 30, 300, 8, false, false, false, false);
         }
         NODES.forEach(world::start);
         world.pass(1_200);

@@ -355,7 +355,8 @@ class KeyLockTest {
         assertThat(world.publisher.news()).containsExactly("PUBACK 4", "PUBACK 5");
         world.publish("x", 6, 7);
         assertThat(world.publisher.news()).containsExactly("PUBACK 6", "PUBACK 7");
-        assertThat(world.node.dropped(DropReason.LANE_FULL)).isPositive();
+        assertThat(world.node.dropped(DropReason.BACKLOG_REJECTED)).isEqualTo(2);
+        assertThat(world.node.dropped(DropReason.LANE_FULL)).isZero();
     }
 
     @Test

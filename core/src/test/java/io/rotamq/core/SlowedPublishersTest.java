@@ -101,20 +101,17 @@ class SlowedPublishersTest {
 
     @ParameterizedTest
     @EnumSource
-    void theLimitHoldsAgainAfterTheTimeLimit(Limit limit) {
+    void publishesAreRefusedAfterTheTimeLimitUntilThereIsRoom(Limit limit) {
         SharedWorld world = limit.world();
         TestPeer member = world.member("a", 1);
         fillWindows(world);
         world.pass(SLOW_LIMIT + 1_000);
         world.publish("hot", SENT + 1);
 
-        assertThat(world.group().pending()).isLessThanOrEqualTo(limit.keyMessages);
-        assertThat(world.group().pendingBytes()).isLessThanOrEqualTo(limit.bytes);
-        List<Integer> received = drain(world, member);
-        assertThat(received).endsWith(SENT + 1);
-        assertThat(world.node.dropped(limit.reason))
-                .isPositive()
-                .isEqualTo(SENT + 1 - received.size());
+        assertThat(world.node.dropped(DropReason.BACKLOG_REJECTED)).isEqualTo(1);
+        assertThat(drain(world, member)).isEqualTo(IntStream.rangeClosed(1, SENT).boxed().toList());
+        world.publish("hot", SENT + 2);
+        assertThat(drain(world, member)).containsExactly(SENT + 2);
     }
 
     @ParameterizedTest

@@ -150,8 +150,7 @@ class MosquittoRemoteIT {
                 Site site =
                         new Site(
                                         directory,
-                                        bridge(remote.port, UP_AND_DOWN, "protocol: " + protocol),
-                                        "session.offline-grace=0s")
+                                        bridge(remote.port, UP_AND_DOWN, "protocol: " + protocol))
                                 .connected()) {
             ConnectPacket consumer = ConnectPacket.v5("consumer").resume().lasting(600);
             remote.client(consumer).subscribe("up", 1);

@@ -38,13 +38,12 @@ class QueueLimitViewsIT {
     @ParameterizedTest
     @CsvSource({
         "session.queue-overflow=auto session.max-queued-messages=AUTO"
-                + " session.max-queued-bytes=auto, disk_quota null disk, offline_grace null disk",
-        "session.offline-grace=0, disk_quota null disk, offline 1000 disk",
+                + " session.max-queued-bytes=auto, disk_quota null disk, disk_quota null disk",
         "session.max-queued-messages=1000, configured 1000 disk, configured 1000 disk",
         "session.max-queued-bytes=16MiB, configured null disk, configured null disk",
         "session.queue-overflow=drop_oldest, configured 1000 disk, configured 1000 disk",
         "session.queue-overflow=drop_newest, configured 1000 disk, configured 1000 disk",
-        "storage.queues.max-bytes=0, paging_off null memory, paging_off 1000 memory"
+        "storage.queues.max-bytes=0, paging_off null memory, paging_off null memory"
     })
     void ofAClient(String settings, String connected, String offline) {
         try (ApiBroker api = broker(settings)) {

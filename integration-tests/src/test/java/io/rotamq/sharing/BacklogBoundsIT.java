@@ -116,19 +116,17 @@ class BacklogBoundsIT {
     }
 
     @Test
-    @DisplayName("slow becomes drop_oldest after the bounded time")
+    @DisplayName("slow becomes reject_new after the bounded time")
     void slowingEndsAfterTheBoundedTime() {
         try (TestBroker broker = broker("slow", 100, "1s");
-                HiveMq5 publisher = HiveMq5.connect(broker)) {
+                RawClient publisher = broker.v5()) {
             String id = Fresh.id();
             absent(broker, id);
-            long start = System.nanoTime();
-            publisher.publishAll(topic, Payloads.of("p", 300), 1);
-            assertThat(Duration.ofNanos(System.nanoTime() - start))
-                    .isBetween(Duration.ofMillis(800), Duration.ofSeconds(20));
-            await().until(() -> broker.dropped(DropReason.BACKLOG_FULL) == 200);
+            Payloads.publish(publisher, topic, Payloads.of("p", 100), 1);
+            assertThat(broker.counted(Counter.ACKS_WITHHELD)).isPositive();
+            assertThat(publisher.publish(topic, "refused", 1).code()).isEqualTo(0x97);
             RawClient back = broker.client(ConnectPacket.v5(id).lasting(600));
-            assertThat(texts(back.receive(100))).isEqualTo(range("p", 201, 300));
+            assertThat(texts(back.receive(100))).isEqualTo(range("p", 1, 100));
             nothingMoreAt(back);
         }
     }

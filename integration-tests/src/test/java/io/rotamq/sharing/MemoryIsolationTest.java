@@ -31,7 +31,8 @@ class MemoryIsolationTest {
         try (TestBroker broker =
                         TestBroker.administered(
                                 "limits.memory=4MiB",
-                                "sharing.backlog.slow-limit=0s",
+                                "sharing.backlog.overflow=drop_oldest",
+                                "session.queue-overflow=drop_oldest",
                                 "sharing.offline-members=" + offlineMembers);
                 Admin admin = broker.admin()) {
             abandon(broker, "gone", filter);
@@ -102,7 +103,6 @@ class MemoryIsolationTest {
     @ParameterizedTest
     @CsvSource({
         "$share/gone/, '', overflow=drop_oldest",
-        "$share/gone/, '', slow-limit=0s",
         "'', '', overflow=drop_oldest",
         "'', $share/small/, overflow=drop_oldest"
     })
@@ -127,7 +127,7 @@ class MemoryIsolationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"overflow=reject_new", "slow-limit=1h"})
+    @ValueSource(strings = {"overflow=reject_new", "slow-limit=1h", "slow-limit=0s"})
     void aLargeBacklogThatMayNotShrinkCausesRefusalsAndNoLoss(String policy) {
         try (TestBroker broker =
                 TestBroker.start("limits.memory=4MiB", "sharing.backlog." + policy)) {

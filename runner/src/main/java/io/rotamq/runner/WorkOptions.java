@@ -131,7 +131,7 @@ final class WorkOptions {
             names = "--session-expiry",
             paramLabel = "TIME",
             description =
-                    "With --client-id: how long the session outlives a connection (default: 24h).")
+                    "With --client-id: how long the session outlives a connection (default: for ever).")
     private @Nullable String sessionExpiry;
 
     @Option(
@@ -251,10 +251,12 @@ final class WorkOptions {
         addresses.forEach(address -> connection.endpoint(address, tls)); // reports mistakes now
         OptionValues.require(
                 sessionExpiry == null || clientId != null, "--session-expiry needs --client-id");
+        // The largest interval means never: a plain group and its jobs end with its last session.
+        Duration usual = Duration.ofSeconds(clientId == null ? 0 : 0xFFFF_FFFFL);
         Duration expiry =
-                OptionValues.time(
-                        "--session-expiry",
-                        Objects.requireNonNullElse(sessionExpiry, clientId == null ? "0" : "24h"));
+                sessionExpiry == null
+                        ? usual
+                        : OptionValues.time("--session-expiry", sessionExpiry);
         return new WorkSettings.Client(
                 endpoints,
                 connection::passwordBytes,

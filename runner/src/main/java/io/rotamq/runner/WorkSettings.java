@@ -64,7 +64,7 @@ record WorkSettings(Source source, Choice choice, Client client, Jobs jobs, Dura
      * @param brokers each reads the login and certificates again, as they may have been replaced
      * @param password reads the password again
      * @param ownId whether the runner has made up its identifier
-     * @param sessionExpirySeconds 0 for a clean session
+     * @param sessionExpirySeconds unsigned; 0 for a clean session
      */
     record Client(
             List<Supplier<Endpoint>> brokers,
@@ -75,7 +75,7 @@ record WorkSettings(Source source, Choice choice, Client client, Jobs jobs, Dura
             int keepAliveSeconds,
             List<String> keyFilters) {
         boolean persistent() {
-            return sessionExpirySeconds > 0;
+            return sessionExpirySeconds != 0;
         }
     }
 

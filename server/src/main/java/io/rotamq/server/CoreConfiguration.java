@@ -20,14 +20,14 @@ final class CoreConfiguration {
                 sessions(configuration.sessions()),
                 sharing(configuration.sharing()),
                 tolerance(configuration.mqtt()),
-                CoreSettings.Paging.of(
-                                queueBytes(configuration),
-                                configuration.storage().residentMessages(),
-                                configuration.sessions().fixedLength(),
-                                configuration.sessions().fixedBytes(),
-                                configuration.storage().queueBytes()
-                                        != StoreSettings.QUARTER_OF_DISK)
-                        .withOfflineGrace(configuration.sessions().offlineGrace().toMillis()));
+                new CoreSettings.Paging(
+                        queueBytes(configuration),
+                        CoreSettings.Paging.PAGE_BYTES,
+                        configuration.storage().residentMessages(),
+                        configuration.sessions().fixedLength(),
+                        configuration.sessions().fixedBytes(),
+                        configuration.storage().queueBytes() != StoreSettings.QUARTER_OF_DISK,
+                        configuration.sessions().fixedOverflow()));
     }
 
     /** The data directory exists by now, since the store is open. */

@@ -26,7 +26,7 @@ public final class WorkerBuilder {
     private @Nullable Decoder decoder;
     private @Nullable BiConsumer<Event, Explanation> onDelivery;
     private int receiveMaximum = 512;
-    private Duration sessionExpiry = Duration.ofDays(1);
+    private Duration sessionExpiry = Duration.ofSeconds(MAX_SESSION_EXPIRY);
     private int prepareThreads = Runtime.getRuntime().availableProcessors();
     private int commitThreads = 4;
     private int batchSize = 64;
@@ -98,7 +98,10 @@ public final class WorkerBuilder {
         return this;
     }
 
-    /** How long the broker keeps the session of a disconnected worker. Default: one day. */
+    /**
+     * How long the broker keeps the session of a disconnected worker. Default: for ever, because a
+     * plain group and its jobs end with its last session.
+     */
     public WorkerBuilder sessionExpiry(Duration expiry) {
         if (expiry.isNegative() || expiry.toSeconds() > MAX_SESSION_EXPIRY) {
             throw new IllegalArgumentException(

@@ -36,16 +36,16 @@ final class OfflineSessionTables {
     }
 
     /**
-     * The heap that they need in their grace, of 512 MiB, when a back end gets all messages too.
+     * The heap that they need, of 512 MiB, when a back end gets all messages too.
      */
-    static void grace(Harness harness) throws IOException {
+    static void heap(Harness harness) throws IOException {
         int sessions = harness.scaled(SESSIONS);
         int messages = sessions * MESSAGES_EACH;
         // The default allowance, a fifth of the heap, admits some 45,000 sessions.
         Node node =
                 harness.build()
                         .withHeap("512m")
-                        .node("session.memory=256MiB", "session.offline-grace=1d");
+                        .node("session.memory=256MiB");
         Probe.createSessions(node.address(), sessions, i -> "device" + i, i -> "t/" + i);
         Probe.createSessions(node.address(), 1, _ -> "back-end", _ -> "t/#");
         double empty = node.jvm().liveMebibytes();

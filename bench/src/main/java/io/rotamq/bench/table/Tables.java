@@ -89,7 +89,7 @@ final class Tables implements Iterable<String> {
         add("trace", new TraceTable(), USUAL);
         add("persistent", new PersistentSessionsTable(), USUAL);
         add("recovery", OfflineSessionTables::recovery, USUAL);
-        add("offline-grace", OfflineSessionTables::grace, USUAL);
+        add("offline-sessions", OfflineSessionTables::heap, USUAL);
         add("streams", new DurableTable(), USUAL.withRows("^(?!Three replicas)"));
         add("backlog", new BacklogTable(), USUAL);
         add("keep", RetentionTables::keep, Plan.of(15, 6));

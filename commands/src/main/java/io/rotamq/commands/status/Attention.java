@@ -138,11 +138,13 @@ final class Attention {
 
     private void addGroup(JsonNode group) {
         group.path("problems").forEach(problem -> add(where(group), problem));
-        if (group.at("/waiting/dropping-oldest").asBoolean(false)) {
+        if (group.at("/waiting/slow-limit-reached").asBoolean(false)) {
             add(
                     where(group),
-                    "The oldest messages are dropped when the backlog is full",
-                    "Add workers.");
+                    "Slowing the publishers has not helped, so they are refused while the backlog"
+                            + " is full",
+                    "Start workers, or look for a stuck one. If the group is abandoned, delete"
+                            + " it.");
         } else if (group.at("/waiting/publishers-slowed").asBoolean(false)) {
             add(
                     where(group),

@@ -262,8 +262,8 @@ public final class GroupTables {
         if (waiting.path("publishers-slowed").asBoolean(false)) {
             facts.add("publishers", "are slowed");
         }
-        if (waiting.path("dropping-oldest").asBoolean(false)) {
-            facts.add("overflow", "drops the oldest: slowing publishers did not help in time");
+        if (waiting.path("slow-limit-reached").asBoolean(false)) {
+            facts.add("overflow", "refuses when full: slowing publishers did not help in time");
         }
         facts.add("dropped", dropped(group.path("dropped")));
     }

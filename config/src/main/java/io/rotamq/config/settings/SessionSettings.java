@@ -25,7 +25,7 @@ import java.util.List;
  * @param memory for all sessions together, excluding their messages
  * @param fixedLength whether the limit on queued messages, or the overflow policy, is not auto
  * @param fixedBytes the same for the limit on queued bytes
- * @param offlineGrace how long the queue of an offline session goes on growing
+ * @param fixedOverflow whether the overflow policy is not auto
  */
 public record SessionSettings(
         Duration maxExpiry,
@@ -37,7 +37,7 @@ public record SessionSettings(
         long memory,
         boolean fixedLength,
         boolean fixedBytes,
-        Duration offlineGrace) {
+        boolean fixedOverflow) {
 
     /** The Session Expiry Interval that means "does not expire". */
     public static final Duration NEVER = Duration.ofSeconds(0xFFFF_FFFFL);
@@ -72,27 +72,19 @@ public record SessionSettings(
                     "session.max-queued-messages",
                     new AutoType<>(NumericTypes.integer(0, MOST_QUEUED), 1_000),
                     OrAuto.AUTO,
-                    "The maximum number of queued messages per session. `auto`: 1000, but while"
-                        + " `queue-overflow` is `auto` too, a queue [grows beyond"
-                        + " that](../operations/durability.md#queues-on-disk) until its client has"
-                        + " been offline for `offline-grace`.");
+                    "The maximum number of queued messages per session; beyond it, messages are"
+                            + " dropped. `auto`: as many as its"
+                            + " [quota](../operations/durability.md#queues-on-disk) holds, or 1000"
+                            + " if `queue-overflow` is set.");
     public static final Setting<OrAuto<Long>> MAX_QUEUED_BYTES =
             Setting.of(
                             "session.max-queued-bytes",
                             new AutoType<>(NumericTypes.size(0, MOST_QUEUED_BYTES), 16 * MIB),
                             OrAuto.AUTO,
-                            "The maximum size of the queued messages per session. `auto`: 16MiB,"
-                                + " but while `queue-overflow` is `auto` too, a queue may use its"
-                                + " quota of disk or, while its client is connected, of memory.")
+                            "The maximum size of the queued messages per session; beyond it,"
+                                    + " messages are dropped. `auto`: its quota, or 16MiB if"
+                                    + " `queue-overflow` is set.")
                     .with(Caveat.BARE_BYTES);
-    static final Setting<Duration> OFFLINE_GRACE =
-            Setting.of(
-                    "session.offline-grace",
-                    NumericTypes.duration(Duration.ZERO, Duration.ofDays(3_650)),
-                    "15m",
-                    "How long the queue of a persistent session goes on growing on disk"
-                            + " after its client has disconnected, including broker downtime."
-                            + " It then keeps the length that it has reached. 0: no grace.");
     static final Setting<Duration> MAX_QUEUED_AGE =
             Setting.of(
                     "session.max-queued-age",
@@ -108,8 +100,8 @@ public record SessionSettings(
                             ValueTypes.choice(QueueOverflow.class), QueueOverflow.DROP_OLDEST),
                     OrAuto.AUTO,
                     "Which message is dropped, and counted, when a session's queue is full. `auto`:"
-                        + " the oldest, and limits that are `auto` give way to the room that the"
-                        + " queue has.");
+                        + " the oldest at a limit that you have set; a session that outgrows its"
+                        + " quota ends instead.");
     static final Setting<Long> MEMORY =
             Setting.of(
                     "session.memory",
@@ -127,7 +119,6 @@ public record SessionSettings(
                             MAX_INFLIGHT,
                             MAX_QUEUED_MESSAGES,
                             MAX_QUEUED_BYTES,
-                            OFFLINE_GRACE,
                             MAX_QUEUED_AGE,
                             QUEUE_OVERFLOW,
                             MEMORY));
@@ -152,6 +143,6 @@ public record SessionSettings(
                 values.get(MEMORY),
                 length.holdsUnder(overflow),
                 bytes.holdsUnder(overflow),
-                values.get(OFFLINE_GRACE));
+                !overflow.isAuto());
     }
 }

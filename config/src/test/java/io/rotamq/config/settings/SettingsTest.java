@@ -163,7 +163,6 @@ class SettingsTest {
                     entry("session.max-inflight", "10"),
                     entry("session.max-queued-messages", "5"),
                     entry("session.max-queued-bytes", "1MiB"),
-                    entry("session.offline-grace", "1h"),
                     entry("session.max-queued-age", "1d"),
                     entry("session.queue-overflow", "drop_newest"),
                     entry("session.memory", "64MiB"),

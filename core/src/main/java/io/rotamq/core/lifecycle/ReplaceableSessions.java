@@ -20,8 +20,8 @@ public final class ReplaceableSessions {
     /** The user property of CONNECT that asks for one. Its value is the group to be joined. */
     public static final String PROPERTY = "rotamq-keep-group";
 
-    /** The Session Expiry Interval that is granted, in seconds. */
-    public static final long EXPIRY = 24 * 3_600;
+    /** The Session Expiry Interval that is granted: the group's jobs wait for any time. */
+    public static final long EXPIRY = Session.NEVER;
 
     /** How often an offline one is checked. */
     static final long CHECK_MILLIS = 1_000;

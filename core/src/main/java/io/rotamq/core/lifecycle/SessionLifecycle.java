@@ -393,6 +393,17 @@ public final class SessionLifecycle {
         end(entry);
     }
 
+    /** Ends a session whose queue has no room left, so that its client sees the gap [MQTT 4.1]. */
+    public void endFull(SessionEntry entry) {
+        if (entry.client != null) {
+            entry.client.disconnect(
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "the session has ended, because its queue outgrew its quota: acknowledge"
+                            + " faster, or raise storage.queues.max-bytes or limits.memory");
+        }
+        end(entry);
+    }
+
     /** Ends the session; a delayed will is published now. */
     private void end(SessionEntry entry) {
         Session session = entry.session();

@@ -1,5 +1,6 @@
 package io.rotamq.core.memory;
 
+import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.share.GroupOwner;
@@ -22,6 +23,10 @@ public record ShardQueues(EventLoop loop, GroupOwner groups, SessionLifecycle se
     @Override
     public void trim(long share) {
         groups.trim(share);
-        sessions.all().forEach(entry -> entry.session().trim(share));
+        for (SessionEntry entry : sessions.all()) {
+            if (entry.session().trim(share)) {
+                sessions.endFull(entry);
+            }
+        }
     }
 }

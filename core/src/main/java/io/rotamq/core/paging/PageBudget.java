@@ -19,7 +19,6 @@ public final class PageBudget {
 
     private final AtomicLong used = new AtomicLong();
     private final AtomicLong messages = new AtomicLong();
-    private final AtomicLong offline = new AtomicLong();
     private volatile long limit;
 
     public PageBudget(CoreSettings.Paging settings, MemoryBudget memory) {
@@ -41,15 +40,21 @@ public final class PageBudget {
         return messages.get();
     }
 
-    /** The sum of the {@linkplain SpillPolicy#offlineShare shares} of offline sessions. */
-    public long offline() {
-        return offline.get();
+    /** Why the node's health is degraded; empty below half, where no queue is near its quota. */
+    public String problem() {
+        long now = used();
+        return now > limit / 2
+                ? "queues on disk use "
+                        + 100 * now / Math.max(1, limit)
+                        + "% of storage.queues.max-bytes; at its quota a session ends and a group"
+                        + " refuses publishes, so start their consumers, or delete abandoned"
+                        + " sessions with rotamq clients delete"
+                : "";
     }
 
-    public void addOffline(long bytes) {
-        if (bytes != 0) {
-            offline.addAndGet(bytes);
-        }
+    /** Whether other data has filled the disk, so that the limit is far below what queues hold. */
+    public boolean isCutShort() {
+        return !settings.fixedDisk() && used() - limit > limit / 8;
     }
 
     /** The most messages that a queue keeps in memory. */

@@ -70,6 +70,11 @@ public final class PagedQueue<T> {
             return 0;
         }
 
+        /** Whether it may take more of the disk than it has had. */
+        default boolean growsOnDisk() {
+            return true;
+        }
+
         /** Whether a tail that stays in memory would hold up more than this queue's growth. */
         default boolean needsOverdraft() {
             return false;
@@ -403,7 +408,8 @@ public final class PagedQueue<T> {
     /** Whether the disk has room for more of this queue. */
     public boolean canSpill() {
         return pager.canWrite()
-                && SpillPolicy.canSpill(pager.budget(), bytes, peakBytes, host.needsOverdraft());
+                && SpillPolicy.canSpill(
+                        pager.budget(), bytes, peakBytes, host.needsOverdraft(), host.growsOnDisk());
     }
 
     /** False if it must be called again after a commit. */

@@ -26,22 +26,10 @@ public record QueueLimit(
     /** The rule that decides. */
     public enum Reason {
         DISK_QUOTA("its quota of storage.queues.max-bytes applies instead of the default limits"),
-        OFFLINE_GRACE(
-                "it grows to its disk quota until the client has been offline for"
-                        + " session.offline-grace"),
         CONFIGURED("a limit or the overflow policy is not auto, so the configured limit holds"),
         KEY_LIMIT(
                 "backlog.max-lane-messages or backlog.overflow is not auto, and a limit per key"
                         + " holds only in memory"),
-        OFFLINE(
-                "the client has been offline for longer than session.offline-grace, so the queue"
-                        + " has stopped growing"),
-        OFFLINE_SHARE_FULL(
-                "offline sessions hold half of storage.queues.max-bytes, so the queue has stopped"
-                        + " growing"),
-        STALLED(
-                "it cannot continue on disk, and the client has taken nothing for 10 s, so the"
-                        + " queue has stopped growing"),
         NOT_PERSISTENT("it belongs to no persistent session"),
         MIGRATING("the session is moving to another node"),
         PAGING_OFF("storage is disabled, or storage.queues.max-bytes is 0"),

@@ -10,21 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Decides whether and how far the queue of a session or group spills to disk. A limit that the
  * operator has set always holds; one that is auto gives way to the room that the queue has.
  * Stateless, so any thread may ask.
- *
- * <p>The offline grace ends for all at half of the disk budget, since each quota has a floor and
- * many small queues could otherwise take everything.
  */
 public final class SpillPolicy {
-    /** What a session's client is doing. */
-    public enum Client {
-        /** Connected, taking over its connection, or migrating. */
-        ACTIVE,
-        /** Connected, but no longer absorbing a burst. */
-        STALLED,
-        IN_GRACE,
-        OFFLINE
-    }
-
     private SpillPolicy() {}
 
     /**
@@ -64,10 +51,13 @@ public final class SpillPolicy {
     /**
      * Whether a queue that pages may write more. It may always reuse the space that it had, or a
      * budget that shrinks would move it into memory.
+     *
+     * @param grows whether its own quota allows more
      */
-    static boolean canSpill(PageBudget budget, long bytes, long peakBytes, boolean overdraft) {
+    static boolean canSpill(
+            PageBudget budget, long bytes, long peakBytes, boolean overdraft, boolean grows) {
         long reusable = overdraft ? Math.max(peakBytes, budget.pageBytes()) : peakBytes;
-        return hasRoom(budget, overdraft) || (bytes < reusable && budget.limit() > 0);
+        return (grows && hasRoom(budget, overdraft)) || (bytes < reusable && budget.limit() > 0);
     }
 
     /**
@@ -85,62 +75,29 @@ public final class SpillPolicy {
     /**
      * The rule for a queue whose limits are auto.
      *
-     * @param client {@link Client#ACTIVE} for a group, which also grows without members
      * @param paging whether it pages already
      */
-    public static Reason reason(
-            @Nullable PageBudget budget, @Nullable Reason obstacle, Client client, boolean paging) {
-        if (client == Client.OFFLINE) {
-            return Reason.OFFLINE;
-        }
-        if (client == Client.IN_GRACE) {
-            if (budget == null || obstacle != null) {
-                return obstacle == null ? Reason.PAGING_OFF : obstacle;
-            }
-            return budget.offline() < budget.limit() / 2
-                    ? Reason.OFFLINE_GRACE
-                    : Reason.OFFLINE_SHARE_FULL;
-        }
-        if (paging || obstacle == null) {
-            return Reason.DISK_QUOTA;
-        }
-        return client == Client.STALLED ? Reason.STALLED : obstacle;
-    }
-
-    /** Whether a session's queue may pass its default limits: on disk, or else in memory. */
-    public static boolean grows(Reason reason, Client client) {
-        return client == Client.ACTIVE
-                || reason == Reason.DISK_QUOTA
-                || reason == Reason.OFFLINE_GRACE;
+    public static Reason reason(@Nullable Reason obstacle, boolean paging) {
+        return paging || obstacle == null ? Reason.DISK_QUOTA : obstacle;
     }
 
     /**
-     * What an offline session's bytes count towards the half of the budget that ends everyone's
-     * grace. They are capped, so that it takes a fleet to do that, not one forgotten session.
+     * A queue's share of the disk.
+     *
+     * @param online whether it may use the part that is reserved for connected consumers
      */
-    public static long offlineShare(PageBudget budget, long bytes) {
-        return Math.min(bytes, budget.limit() / 8);
-    }
-
-    /**
-     * Whether a session in its grace keeps the quota of a connected one, so that it grows however
-     * much it had queued. It does unless other offline sessions hold much as well.
-     */
-    public static boolean keepsQuota(PageBudget budget, Client client, long ownShare) {
-        return client == Client.IN_GRACE && budget.offline() - ownShare < budget.limit() / 8;
+    public static long share(PageBudget budget, long onDisk, boolean online) {
+        return MemoryBudget.quota(budget.limit(), onDisk, budget.used(), online);
     }
 
     /**
      * The bytes at which a queue that pages is full: its share of the disk, but no less than {@code
      * withoutPaging}, which a small disk or the copies of a fan-out would otherwise reduce. A
      * budget that the operator has set has no such floor.
-     *
-     * @param online whether it may use the part that is reserved for connected consumers
      */
     public static long quota(PageBudget budget, long onDisk, boolean online, long withoutPaging) {
-        long share = MemoryBudget.quota(budget.limit(), onDisk, budget.used(), online);
         long floor = budget.settings.fixedDisk() ? 0 : withoutPaging;
-        return Math.max(share, Math.max(budget.residentBytes(), floor));
+        return Math.max(share(budget, onDisk, online), Math.max(budget.residentBytes(), floor));
     }
 
     /**

@@ -138,7 +138,8 @@ public record CoreSettings(
      * @param fixedBytes the same for {@link Sessions#maximumQueuedBytes}
      * @param fixedDisk whether the operator has set {@code maximumBytes}, so that its quotas may be
      *     below a queue's own limit
-     * @param offlineGrace milliseconds for which an offline session's queue goes on growing
+     * @param fixedOverflow whether the operator has chosen {@link Sessions#dropOldest}, so that a
+     *     session at its quota drops messages and does not end
      */
     public record Paging(
             long maximumBytes,
@@ -147,43 +148,13 @@ public record CoreSettings(
             boolean fixedLength,
             boolean fixedBytes,
             boolean fixedDisk,
-            long offlineGrace) {
+            boolean fixedOverflow) {
         /** Below the lengths at which a backlog nears a default limit. */
         public static final int RESIDENT_MESSAGES = 8_192;
 
-        public static final Paging OFF = of(0, RESIDENT_MESSAGES, true, true, true);
+        public static final int PAGE_BYTES = 512 << 10;
 
-        /** Without a grace for offline sessions. */
-        public Paging(
-                long maximumBytes,
-                int pageBytes,
-                int residentMessages,
-                boolean fixedLength,
-                boolean fixedBytes,
-                boolean fixedDisk) {
-            this(maximumBytes, pageBytes, residentMessages, fixedLength, fixedBytes, fixedDisk, 0);
-        }
-
-        public Paging withOfflineGrace(long millis) {
-            return new Paging(
-                    maximumBytes,
-                    pageBytes,
-                    residentMessages,
-                    fixedLength,
-                    fixedBytes,
-                    fixedDisk,
-                    millis);
-        }
-
-        /** With the usual size of a page. */
-        public static Paging of(
-                long maximumBytes,
-                int residentMessages,
-                boolean fixedLength,
-                boolean fixedBytes,
-                boolean fixedDisk) {
-            return new Paging(
-                    maximumBytes, 512 << 10, residentMessages, fixedLength, fixedBytes, fixedDisk);
-        }
+        public static final Paging OFF =
+                new Paging(0, PAGE_BYTES, RESIDENT_MESSAGES, true, true, true, true);
     }
 }

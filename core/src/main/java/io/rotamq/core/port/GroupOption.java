@@ -147,10 +147,10 @@ public record GroupOption<T>(
                             "Full backlog",
                             """
                             The policy for a full backlog. `slow`: the group's publishers are slowed
-                            above the high-water mark; after `slow-limit`, as `drop_oldest`.
+                            above the high-water mark; after `slow-limit`, as `reject_new`.
                             `drop_oldest`: the oldest message is dropped and counted. `reject_new`:
-                            the new message is dropped and counted, and an MQTT 5 publisher gets
-                            0x97. `auto`: as `slow`, and limits that are `auto` give way to the room
+                            the publish is refused (0x97).
+                            `auto`: as `slow`, and limits that are `auto` give way to the room
                             on disk.
                             """);
 
@@ -170,7 +170,7 @@ public record GroupOption<T>(
                     .declare(
                             "Slow limit",
                             """
-                            How long `slow` slows publishers before the oldest messages are dropped.
+                            How long `slow` slows publishers. After that, they are refused while the backlog is full.
                             """);
     public static final GroupOption<Long> ACK_TIMEOUT =
             option("ack-timeout", BOTH, new Millis(24 * HOUR), 0L)

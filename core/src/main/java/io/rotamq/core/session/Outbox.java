@@ -136,7 +136,6 @@ final class Outbox {
     }
 
     void attach(Connection to, int receiveMaximum) {
-        limits.grantAll();
         sender.attach(to);
         quota.begin(receiveMaximum);
         resends = NO_RESENDS;

@@ -1,14 +1,13 @@
 package io.rotamq.core.session;
 
+import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.core.budget.MemoryBudget;
-import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.paging.PageBudget;
 import io.rotamq.core.paging.Pager;
 import io.rotamq.core.paging.QueueLimit;
 import io.rotamq.core.paging.QueueLimit.Reason;
 import io.rotamq.core.paging.SpillPolicy;
-import io.rotamq.core.paging.SpillPolicy.Client;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
@@ -22,27 +21,19 @@ import org.jspecify.annotations.Nullable;
  * Keeps a session's queue within its bounds of length, bytes and age, and trims it when the node
  * reclaims memory. Owned by the session's shard.
  *
- * <p>{@link SpillPolicy} decides how far it grows. A queue that may no longer grow keeps the length
- * that it has reached. A group's messages never page here: they wait in its backlog instead.
+ * <p>A queue grows to its quota of disk, and then to its quota of memory. Then the session ends,
+ * which its client can see, unless the operator has chosen to drop messages. A group's messages
+ * never page here: they wait in its backlog instead.
  */
 final class QueueLimits {
-    /** After so long without taking a message, a client is no longer absorbing a burst. */
-    private static final long STALL_MILLIS = 10_000;
-
     private final Session session;
     private final SessionPort port;
     private final SessionState state;
     private final SendQueue queue;
     private final DeliverySender sender;
 
-    /** The length that the queue has reached while it was allowed to grow. */
-    private int granted = Integer.MAX_VALUE;
-
-    /** When the long queue was last seen to advance. */
-    private long advancedAt = Long.MIN_VALUE;
-
-    /** When the client left, by the core's clock; {@code Long.MIN_VALUE} until that is known. */
-    private long leftAt = Long.MIN_VALUE;
+    /** Whether the session is ending because of its queue. */
+    private boolean full;
 
     /** Read by every shard that chooses among the members of a group. */
     private volatile boolean refusesShared;
@@ -63,8 +54,25 @@ final class QueueLimits {
         if (!online && !memory.hasRoomFor(0)) {
             return true;
         }
-        return (!port.settings().sessions().dropOldest() || memory.isNearlyOverdrawn())
+        return (refusesAtQuota() || memory.isNearlyOverdrawn())
                 && queued > Math.max(memory.guaranteed(online), memory.quota(queued, online));
+    }
+
+    /**
+     * A bridge is never abandoned, and keeps its state in its session. Nor does a session end
+     * because other data has filled the disk.
+     */
+    private boolean refusesAtQuota() {
+        if (dropsAtQuota()) {
+            return !port.settings().sessions().dropOldest();
+        }
+        PageBudget budget = budget();
+        return BridgeSessions.isBridge(session.clientId())
+                || (budget != null && budget.isCutShort() && session.isDurable());
+    }
+
+    private boolean dropsAtQuota() {
+        return port.settings().paging().fixedOverflow();
     }
 
     /** Queues a delivery, then drops messages if the queue exceeds its limits. */
@@ -91,7 +99,7 @@ final class QueueLimits {
         if (delivery.member() != null && leavesSharedToGroup()) {
             refusesShared = isFullForShared();
         } else {
-            makeRoom(queued.delivery(), maximumLength(length), maximumBytes(bytes));
+            makeRoom(queued.delivery(), maximumLength(), maximumBytes(bytes));
         }
         port.memory().queued();
     }
@@ -109,7 +117,7 @@ final class QueueLimits {
 
     /** Makes the room that waited for the expired messages on disk to go. */
     void makeRoom() {
-        makeRoom(null, maximumLength(queue.totalSize()), maximumBytes(queue.totalBytes()));
+        makeRoom(null, maximumLength(), maximumBytes(queue.totalBytes()));
     }
 
     private boolean awaitsSweep() {
@@ -124,11 +132,14 @@ final class QueueLimits {
 
     private boolean leavesSharedToGroup() {
         CoreSettings.Paging paging = port.settings().paging();
-        return !paging.fixedLength() && !paging.fixedBytes() && canPage();
+        return !paging.fixedLength() && !paging.fixedBytes();
     }
 
     private boolean isFullForShared() {
-        return queue.totalSize() >= residentLength() || exceedsMemory(1, 0);
+        CoreSettings.Sessions limits = port.settings().sessions();
+        return port.messageStore() == null
+                ? queue.exceeds(limits.maximumQueued() - 1L, limits.maximumQueuedBytes())
+                : queue.totalSize() >= residentLength() || exceedsMemory(1, 0);
     }
 
     /** Call after messages have left the queue. */
@@ -142,11 +153,19 @@ final class QueueLimits {
     private boolean shouldPage(long length, Message next) {
         return canPage()
                 && (exceedsMemory(1, next.size())
-                        || (length >= residentLength() && maximumLength(length) > length));
+                        || (length >= residentLength() && maximumLength() > length));
     }
 
     boolean canPage() {
-        return obstacle() == null && pager().canWrite();
+        SessionPages pages = queue.pages();
+        return obstacle() == null
+                && pager().canWrite()
+                && growsOnDisk(pages == null ? 0 : pages.paged.bytes());
+    }
+
+    /** Whether a queue with so many bytes on disk may add more; otherwise it grows in memory. */
+    boolean growsOnDisk(long onDisk) {
+        return dropsAtQuota() || onDisk < diskQuota(onDisk);
     }
 
     private @Nullable Reason obstacle() {
@@ -178,11 +197,14 @@ final class QueueLimits {
         return port.messageStore() == null ? null : pager().budget();
     }
 
-    /** See {@link SpillPolicy#quota}. */
-    long diskQuota(long onDisk, long offlineShare) {
-        CoreSettings.Sessions limits = port.settings().sessions();
+    /** A queue that continues in memory needs no floor; see {@link SpillPolicy#quota}. */
+    long diskQuota(long onDisk) {
         PageBudget budget = pager().budget();
         boolean online = session.isOnline();
+        if (!dropsAtQuota()) {
+            return SpillPolicy.share(budget, onDisk, online);
+        }
+        CoreSettings.Sessions limits = port.settings().sessions();
         long inMemory =
                 SpillPolicy.withoutPaging(
                         budget,
@@ -190,119 +212,52 @@ final class QueueLimits {
                         queue.bytes(),
                         online,
                         !limits.dropOldest());
-        return SpillPolicy.quota(
-                budget,
-                onDisk,
-                online || SpillPolicy.keepsQuota(budget, client(), offlineShare),
-                inMemory);
+        return SpillPolicy.quota(budget, onDisk, online, inMemory);
     }
 
-    /** The most messages that it may hold, if it held so many before the latest addition. */
-    private long maximumLength(long held) {
-        int limit = port.settings().sessions().maximumQueued();
-        if (port.settings().paging().fixedLength()) {
-            return limit;
-        }
-        if (held < limit) {
-            advancedAt = Long.MIN_VALUE;
-            granted = limit;
-        } else if (mayGrow()) {
-            granted = Integer.MAX_VALUE;
-        } else if (granted == Integer.MAX_VALUE) {
-            granted = (int) Math.min(granted, held);
-        }
-        return granted;
+    private long maximumLength() {
+        return port.settings().paging().fixedLength()
+                ? port.settings().sessions().maximumQueued()
+                : QueueLimit.NONE;
     }
 
+    /** The bytes beyond which it drops messages, if it held so many before the latest addition. */
     private long maximumBytes(long held) {
-        long limit = port.settings().sessions().maximumQueuedBytes();
-        boolean fixed = port.settings().paging().fixedBytes();
+        long limit =
+                port.settings().paging().fixedBytes()
+                        ? port.settings().sessions().maximumQueuedBytes()
+                        : QueueLimit.NONE;
         SessionPages pages = queue.pages();
-        if (pages != null) {
-            return SpillPolicy.limit(limit, fixed, pages.paged.byteLimit(held));
-        }
-        if (fixed || queue.bytes() <= limit) {
-            return limit;
-        }
-        return Math.max(Math.max(limit, held), mayGrow() ? port.memory().quota(held, true) : 0);
+        return pages != null && dropsAtQuota()
+                ? Math.min(limit, pages.paged.byteLimit(held))
+                : limit;
     }
 
-    private boolean mayGrow() {
-        if (queue.hasAdvanced() || advancedAt == Long.MIN_VALUE) {
-            advancedAt = port.now();
-        }
-        Client client = client();
-        return SpillPolicy.grows(reason(client), client);
-    }
-
-    private Reason reason(Client client) {
-        return SpillPolicy.reason(budget(), obstacle(), client, queue.pages() != null);
-    }
-
-    private Client client() {
-        SessionRecord record = state.record();
-        if (record.migrationState() != MigrationState.LOCAL) {
-            return Client.ACTIVE;
-        }
-        if (session.isSuspended() || record.offlineSince() == SessionRecord.CONNECTED) {
-            boolean stalled =
-                    advancedAt != Long.MIN_VALUE && port.now() - advancedAt >= STALL_MILLIS;
-            return stalled ? Client.STALLED : Client.ACTIVE;
-        }
-        if (leftAt == Long.MIN_VALUE) {
-            // It left an earlier process, or another node.
-            long wall = budget() == null ? record.offlineSince() : pager().clock().wallMillis();
-            leftAt = port.now() - Math.max(0, wall - record.offlineSince());
-        }
-        return port.now() - leftAt < port.settings().paging().offlineGrace()
-                ? Client.IN_GRACE
-                : Client.OFFLINE;
-    }
-
-    /** Starts the grace, which a later change of the wall clock does not affect. */
-    void disconnected() {
-        leftAt = port.now();
-    }
-
-    /** The limits that the next message would meet. */
+    /** How far it may grow now. */
     QueueLimit describe() {
-        CoreSettings.Sessions own = port.settings().sessions();
         CoreSettings.Paging paging = port.settings().paging();
-        Client client = client();
-        Reason reason = reason(client);
-        boolean grows = SpillPolicy.grows(reason, client);
         SessionPages pages = queue.pages();
-        boolean spills = pages != null || obstacle() == null;
-        long reached = granted == Integer.MAX_VALUE ? queue.totalSize() : granted;
-        long length = grows ? QueueLimit.NONE : Math.max(own.maximumQueued(), reached);
-        long bytes =
-                Math.max(
-                        own.maximumQueuedBytes(),
-                        grows ? port.memory().quota(queue.bytes(), true) : 0);
+        Reason reason = SpillPolicy.reason(obstacle(), pages != null);
+        boolean spills = reason == Reason.DISK_QUOTA;
+        long room = port.memory().quota(heldBytes(), false);
         if (spills) {
-            bytes = pages == null ? diskQuota(0, 0) : pages.quota();
+            room = pages == null ? diskQuota(0) : pages.quota();
         }
+        room = Math.max(room, queue.totalBytes());
         return QueueLimit.of(
-                paging.fixedLength() || (paging.fixedBytes() && grows) ? Reason.CONFIGURED : reason,
-                SpillPolicy.limit(own.maximumQueued(), paging.fixedLength(), length),
-                SpillPolicy.limit(
-                        own.maximumQueuedBytes(),
-                        paging.fixedBytes(),
-                        Math.max(bytes, queue.totalBytes())),
+                paging.fixedLength() || paging.fixedBytes() ? Reason.CONFIGURED : reason,
+                maximumLength(),
+                paging.fixedBytes()
+                        ? Math.min(room, port.settings().sessions().maximumQueuedBytes())
+                        : room,
                 spills);
-    }
-
-    /** Lets it keep what it holds now: the client has connected, or its pages have migrated. */
-    void grantAll() {
-        granted = Integer.MAX_VALUE;
-        advancedAt = Long.MIN_VALUE;
     }
 
     /** Whether it exceeds a limit, although so much has gone already. */
     boolean isOverfull(long messages, long bytes) {
         long length = queue.totalSize() - messages;
         long size = queue.totalBytes() - bytes;
-        return length > maximumLength(length) || size > maximumBytes(size);
+        return length > maximumLength() || size > maximumBytes(size);
     }
 
     /** Whether the oldest message must go for that reason. */
@@ -317,17 +272,50 @@ final class QueueLimits {
     }
 
     /**
-     * Evicts the oldest down to {@code share} bytes, if the policy allows. The newest stays. A
-     * queue that can page needs no eviction.
+     * Makes room in a queue that holds more than {@code share} bytes and cannot page. A policy that
+     * the operator has chosen may evict the oldest; the newest stays.
+     *
+     * @return whether the session must end instead
      */
-    void trim(long share) {
+    boolean trim(long share) {
         if (canPage()) {
-            return;
+            return false;
         }
         dropExpired(port.now());
+        if (!dropsAtQuota()) {
+            full = exceedsQuota(share) && mayEnd();
+            return full;
+        }
         while (heldBytes() > share && queue.headSize() > 1 && isEvictable(queue.first())) {
             drop(List.of(queue.first()), DropReason.MEMORY);
         }
+        return false;
+    }
+
+    /** Each session that ends raises the others' quota, so no more end than is necessary. */
+    private boolean exceedsQuota(long share) {
+        MemoryBudget memory = port.memory();
+        long held = heldBytes();
+        return held > Math.max(share, memory.quota(held, false))
+                && queue.bytes() > memory.guaranteed(session.isOnline())
+                && queue.hasNonShared();
+    }
+
+    /** While the store cannot write, publishes are refused, so a stored queue waits for it. */
+    private boolean mayEnd() {
+        SessionPages pages = queue.pages();
+        boolean awaitsStore =
+                session.isDurable()
+                        && (!pager().canWrite() || (pages != null && pages.paged.canSpill()));
+        return !awaitsStore
+                && !refusesAtQuota()
+                && !session.hasEnded()
+                && state.record().migrationState() == MigrationState.LOCAL;
+    }
+
+    /** Why the messages that are left at the session's end are dropped. */
+    DropReason endReason() {
+        return full ? DropReason.QUEUE_FULL : DropReason.SESSION_ENDED;
     }
 
     private boolean isEvictable(QueuedDelivery oldest) {

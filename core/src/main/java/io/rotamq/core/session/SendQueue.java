@@ -56,9 +56,6 @@ final class SendQueue {
 
     private boolean purgeScheduled;
 
-    /** Whether a message was sent since {@link #hasAdvanced} was called. */
-    private boolean advanced;
-
     private long tailBytes;
     private @Nullable SessionPages pages;
 
@@ -99,6 +96,11 @@ final class SendQueue {
     /** Whether any queued message came from a group. */
     boolean hasShared() {
         return sharedCount > 0;
+    }
+
+    /** Whether any message in memory is for a non-shared subscription. */
+    boolean hasNonShared() {
+        return size() > sharedCount;
     }
 
     /** The bytes in memory. */
@@ -148,13 +150,6 @@ final class SendQueue {
         writableHead().addAll(Objects.requireNonNull(pages).paged.tail());
         tailBytes = 0;
         pages = null;
-    }
-
-    /** Whether a message was sent since the previous call. */
-    boolean hasAdvanced() {
-        boolean was = advanced;
-        advanced = false;
-        return was;
     }
 
     /**
@@ -296,7 +291,6 @@ final class SendQueue {
     }
 
     void removeFirst() {
-        advanced = true;
         release(queue.removeFirst());
     }
 

@@ -229,9 +229,9 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
         return outbox.limits.heldBytes();
     }
 
-    /** Applies its overflow policy if it holds more than {@code share} bytes. */
-    public void trim(long share) {
-        outbox.limits.trim(share);
+    /** Applies its overflow policy if it holds more than {@code share} bytes; true if it must end. */
+    public boolean trim(long share) {
+        return outbox.limits.trim(share);
     }
 
     /** The number of queued deliveries, including those on disk. */
@@ -254,10 +254,6 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
 
     FailureCounts failureCounts() {
         return routes.failures();
-    }
-
-    boolean isSuspended() {
-        return suspended;
     }
 
     /** For the rest of this connection. */
@@ -295,10 +291,7 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
 
     /** The same client is taking over the connection, so nothing is redispatched. */
     public void suspend() {
-        if (online) {
-            suspended = true;
-            outbox.limits.disconnected();
-        }
+        suspended |= online;
         online = false;
         sizeLimited = null;
         connectionDetails = null;

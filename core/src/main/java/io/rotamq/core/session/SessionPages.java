@@ -62,9 +62,6 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
 
     private long bytesOnDisk;
 
-    /** What it has added to {@link PageBudget#offline}. */
-    private long offlineShare;
-
     private long waitingSince;
 
     /** Whether later messages pass the segments that other nodes have not finished. */
@@ -137,15 +134,17 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
 
     @Override
     public long quota() {
-        return session.outbox.limits.diskQuota(bytesOnDisk, offlineShare);
+        return session.outbox.limits.diskQuota(bytesOnDisk);
+    }
+
+    @Override
+    public boolean growsOnDisk() {
+        return needsOverdraft() || session.outbox.limits.growsOnDisk(bytesOnDisk);
     }
 
     @Override
     public void resized(long messages, long bytes) {
         bytesOnDisk += bytes;
-        long share = session.isOnline() ? 0 : SpillPolicy.offlineShare(pager.budget(), bytesOnDisk);
-        pager.budget().addOffline(share - offlineShare);
-        offlineShare = share;
     }
 
     /**
@@ -317,6 +316,11 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     }
 
     @Override
+    public boolean isNearlyFull() {
+        return isOverfull() || !growsOnDisk();
+    }
+
+    @Override
     public boolean dropsNewest() {
         return !session.port.settings().sessions().dropOldest();
     }
@@ -333,7 +337,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
 
     /** The session has ended. */
     void end() {
-        paged.close(DropReason.SESSION_ENDED);
+        paged.close(session.outbox.limits.endReason());
         state.queue.endPaging();
     }
 
@@ -427,14 +431,12 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
                 Math.max(ordinal, segment.expected()));
         overdue = false;
         paged.grantAll();
-        session.outbox.limits.grantAll();
         paged.schedule();
         return true;
     }
 
     @Override
     public boolean tick() {
-        resized(0, 0); // its client may have come or gone
         long now = pager.clock().millis();
         if (paged.segments().size() > 1) {
             checkSenders(now);

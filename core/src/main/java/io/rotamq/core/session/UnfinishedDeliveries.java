@@ -291,10 +291,9 @@ final class UnfinishedDeliveries {
                         .map(QueuedDelivery::message)
                         .toList();
         Meter meter = port.meter();
+        DropReason reason = session.outbox.limits.endReason();
         if (!messages.isEmpty()) {
-            meter.afterDeletion(
-                    stored,
-                    () -> meter.dropMessages(DropReason.SESSION_ENDED, session, messages, null));
+            meter.afterDeletion(stored, () -> meter.dropMessages(reason, session, messages, null));
         }
     }
 
@@ -356,7 +355,7 @@ final class UnfinishedDeliveries {
             member.drop(DropReason.QOS2_SESSION_ENDED, port.meter(), message);
         } else {
             port.meter()
-                    .dropMessage(DropReason.SESSION_ENDED, session, message, session.clientId());
+                    .dropMessage(session.outbox.limits.endReason(), session, message, session.clientId());
         }
     }
 

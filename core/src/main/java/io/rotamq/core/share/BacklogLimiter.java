@@ -5,11 +5,10 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps backlogs within their limits: drops the oldest messages, and switches back-pressure on and
- * off for a whole group or one routing key. Runs on the group's owner shard.
+ * Keeps backlogs within their limits: switches back-pressure on and off for a whole group or one
+ * routing key, and drops the oldest messages where that is allowed. Runs on the group's owner shard.
  */
 final class BacklogLimiter {
     private final GroupPort port;
@@ -29,7 +28,7 @@ final class BacklogLimiter {
         }
         while (exceedsInMemory(group) || (isOverfull(group) && !awaitsSweep(group))) {
             BacklogQueue oldest = group.backlog.oldest();
-            if (oldest == null || isProtected(group, oldest, group.backpressure())) {
+            if (oldest == null || isProtected(group, oldest)) {
                 break;
             }
             dropOldest(group, oldest, DropReason.BACKLOG_FULL);
@@ -66,43 +65,24 @@ final class BacklogLimiter {
     /**
      * Whether the queue's first message stays, even beyond a limit. Publishers that are slowed or
      * refused may each have a window of messages under way, which no limit can allow for.
-     *
-     * @param backpressure the one that guards that limit
      */
-    private static boolean isProtected(
-            Group group, BacklogQueue queue, @Nullable Backpressure backpressure) {
-        boolean drops =
-                switch (group.backlog.policy().settings().backlog().overflow()) {
-                    case DROP_OLDEST -> true;
-                    case SLOW -> backpressure != null && backpressure.hasTimedOut();
-                    case REJECT_NEW -> false;
-                };
-        return !drops && Objects.requireNonNull(queue.peek()).message().qos() > 0;
+    private static boolean isProtected(Group group, BacklogQueue queue) {
+        return group.backlog.policy().settings().backlog().overflow() != Overflow.DROP_OLDEST
+                && Objects.requireNonNull(queue.peek()).message().qos() > 0;
     }
 
-    /** Applies the overflow policy if the backlog holds more than {@code share} bytes. */
-    void trim(Group group, long share) {
-        if (!group.quota.exceedsShare(share, memory)) {
-            return;
-        }
-        group.quota.setShare(share);
-        if (group.settings().backlog().overflow() == Overflow.SLOW
-                && !group.backpressure().hasTimedOut()) {
-            // Also without publishers: an idle backlog has slow-limit to drain, like any other.
-            group.backpressure().switchOn();
-            tick(group);
-        }
-        while (group.quota.dropsOldest() && group.quota.exceedsShare(share, memory)) {
-            dropOldest(group, Objects.requireNonNull(group.backlog.oldest()), DropReason.MEMORY);
-        }
-    }
-
-    /** Trims a backlog that can page, of which only QoS 0 grows in memory. */
-    void trimQos0(Group group, long share) {
-        for (BacklogQueue queue = group.backlog.oldest();
-                queue != null && queue.isQos0() && group.quota.exceedsShare(share, memory);
-                queue = group.backlog.oldest()) {
-            dropOldest(group, queue, DropReason.MEMORY);
+    /**
+     * Drops the oldest messages of a backlog that holds more than {@code share} bytes, if allowed.
+     *
+     * @param pages whether the backlog can page, so that only QoS 0 grows in memory
+     */
+    void trim(Group group, long share, boolean pages) {
+        while (group.quota.exceedsShare(share, memory)) {
+            BacklogQueue oldest = Objects.requireNonNull(group.backlog.oldest());
+            if (pages ? !oldest.isQos0() : isProtected(group, oldest)) {
+                break;
+            }
+            dropOldest(group, oldest, DropReason.MEMORY);
         }
     }
 
@@ -153,10 +133,12 @@ final class BacklogLimiter {
             if (!backpressure.hasTimedOut()) {
                 backpressure.switchOn();
                 backpressure.startTimer(port.now());
+            } else {
+                refuseIfFull(group, queue);
             }
         }
         while (queue.size() > group.quota.maximumKeyMessages(limits)
-                && !isProtected(group, queue, queue.backpressure)) {
+                && !isProtected(group, queue)) {
             dropOldest(group, queue, DropReason.LANE_FULL);
         }
     }
@@ -191,8 +173,25 @@ final class BacklogLimiter {
         if (backpressure != null && queue.size() <= lowWater(group)) {
             queue.backpressure = null;
             group.keyBackpressure.byKey().remove(queue.key());
+            if (group.keyBackpressure.isEmpty()) {
+                group.keyBackpressure.mayRefuse = false;
+            }
+            release(backpressure);
+        } else if (backpressure != null && backpressure.isRefusing() && hasRoom(group, queue)) {
             release(backpressure);
         }
+    }
+
+    private static void refuseIfFull(Group group, BacklogQueue queue) {
+        if (!hasRoom(group, queue)) {
+            group.keyBackpressure.mayRefuse = true;
+            backpressureOf(group, queue).refuse();
+        }
+    }
+
+    private static boolean hasRoom(Group group, BacklogQueue queue) {
+        BacklogLimits limits = group.backlog.policy().settings().backlog();
+        return queue.size() < group.quota.maximumKeyMessages(limits);
     }
 
     /** Releases the group's back-pressure once its backlog is small enough. */
@@ -204,7 +203,6 @@ final class BacklogLimiter {
             return;
         }
         if (!high) {
-            group.quota.clearShare();
             group.backpressure().timedOut(false);
         }
         release(group.backpressure());
@@ -220,19 +218,28 @@ final class BacklogLimiter {
         BacklogLimits limits = group.settings().backlog();
         group.backpressure().startTimer(port.now());
         limit(group.backpressure(), limits);
-        if (!group.keyBackpressure.isEmpty()) {
-            group.keyBackpressure
-                    .byKey()
-                    .values()
-                    .forEach(backpressure -> limit(backpressure, limits));
+        if (group.keyBackpressure.isEmpty()) {
+            return;
+        }
+        boolean timedOut = false;
+        for (Backpressure ofKey : group.keyBackpressure.byKey().values()) {
+            timedOut |= limit(ofKey, limits);
+        }
+        if (timedOut) {
+            group.backlog.all().stream()
+                    .filter(queue -> queue.backpressure != null && queue.backpressure.hasTimedOut())
+                    .forEach(queue -> refuseIfFull(group, queue));
         }
     }
 
-    private void limit(Backpressure backpressure, BacklogLimits limits) {
-        if (backpressure.isOnFor(limits.slowLimit(), port.now())) {
+    /** True if it has just timed out. */
+    private boolean limit(Backpressure backpressure, BacklogLimits limits) {
+        boolean over = backpressure.isOnFor(limits.slowLimit(), port.now());
+        if (over) {
             backpressure.timedOut(true);
             release(backpressure);
         }
+        return over;
     }
 
     /**

@@ -28,10 +28,7 @@ public final class Backpressure {
         return refusing;
     }
 
-    /**
-     * Whether slowing did not help within the time limit, so that the oldest messages are dropped
-     * instead.
-     */
+    /** Whether slowing did not help within the time limit, so that a full queue refuses instead. */
     boolean hasTimedOut() {
         return timedOut;
     }
@@ -81,6 +78,9 @@ public final class Backpressure {
     static final class PerKey {
         /** Created on first use, since most groups never need it. */
         private volatile @Nullable ConcurrentMap<Object, Backpressure> byKey;
+
+        /** Whether any key has refused, so that a publish must look its key up before admission. */
+        volatile boolean mayRefuse;
 
         boolean isEmpty() {
             Map<Object, Backpressure> current = byKey;

@@ -39,12 +39,13 @@ public final class Dispatcher {
     public boolean refuses(Group group, Message message) {
         int qos = message.qos();
         GroupPolicy policy = group.policy();
-        if (qos == 0 || policy.settings().backlog().overflow() != Overflow.REJECT_NEW) {
+        boolean whole = group.quota.refusesWhenFull(policy.settings().backlog().overflow());
+        if (qos == 0 || !(whole || group.keyBackpressure.mayRefuse)) {
             return false;
         }
         Backpressure ofKey = keyBackpressure(group, policy, message);
         return group.pending.messages(qos) > 0
-                && (group.isFull() || (ofKey != null && ofKey.isRefusing()));
+                && ((whole && group.isFull()) || (ofKey != null && ofKey.isRefusing()));
     }
 
     /** Whether the group would slow the publisher of a new message just now. */
@@ -177,7 +178,7 @@ public final class Dispatcher {
     private @Nullable Backpressure backlog(
             Group group, GroupPolicy policy, Message message, @Nullable MessageRef ref) {
         BacklogLimits limits = policy.settings().backlog();
-        if (message.qos() == 0 && limits.overflow() == Overflow.REJECT_NEW && group.isFull()) {
+        if (message.qos() == 0 && group.quota.refusesWhenFull(limits.overflow()) && group.isFull()) {
             group.drops()
                     .dropMessage(DropReason.BACKLOG_FULL, meter, message, null, message.topic());
             port.drop(ref);

@@ -384,11 +384,7 @@ public final class GroupOwner {
     public void trim(long share) {
         for (Group group : groupsWithBacklog()) {
             limiter.dropExpired(group);
-            if (group.isDurable() && BacklogPages.canPage(group, store)) {
-                limiter.trimQos0(group, share);
-            } else {
-                limiter.trim(group, share);
-            }
+            limiter.trim(group, share, group.isDurable() && BacklogPages.canPage(group, store));
             afterChange(group);
         }
     }

@@ -30,9 +30,6 @@ final class GroupQuota {
 
     private final Group group;
 
-    /** The fair share that the backlog last exceeded, until it has drained well below it. */
-    private volatile long share = Long.MAX_VALUE;
-
     /** The bytes that the whole backlog may hold; 0 unless it pages. Written by the owner shard. */
     volatile long diskLimit;
 
@@ -98,12 +95,7 @@ final class GroupQuota {
     QueueLimit limit(PageBudget budget) {
         BacklogLimits limits = group.settings().backlog();
         long disk = diskLimit;
-        Reason reason =
-                SpillPolicy.reason(
-                        budget,
-                        obstacle(budget, group.isDurable()),
-                        SpillPolicy.Client.ACTIVE,
-                        disk != 0);
+        Reason reason = SpillPolicy.reason(obstacle(budget, group.isDurable()), disk != 0);
         if (reason != Reason.DISK_QUOTA) {
             return QueueLimit.of(reason, limits.maximumMessages(), limits.maximumBytes(), false);
         }
@@ -123,8 +115,7 @@ final class GroupQuota {
             return false;
         }
         // Slowed at half of the guaranteed amount, so that publishes already sent are not refused.
-        return exceeds(percent, isOnline() ? 2 * GUARANTEED : SMALL, memory)
-                || held() > share / 100 * percent;
+        return exceeds(percent, isOnline() ? 2 * GUARANTEED : SMALL, memory);
     }
 
     /** Whether a publish of QoS 1 or 2 must be refused. */
@@ -135,9 +126,11 @@ final class GroupQuota {
         return switch (group.settings().backlog().overflow()) {
             case REJECT_NEW -> exceeds(100, SMALL, memory);
             case SLOW ->
-                    memory.isExhausted()
-                            && group.isBehind()
-                            && exceeds(Watermarks.HIGH, SMALL, memory);
+                    group.backpressure().hasTimedOut()
+                            ? exceeds(100, SMALL, memory)
+                            : memory.isExhausted()
+                                    && group.isBehind()
+                                    && exceeds(Watermarks.HIGH, SMALL, memory);
             case DROP_OLDEST -> false;
         };
     }
@@ -147,19 +140,9 @@ final class GroupQuota {
         return group.backlog.size() > 1 && held() > Math.max(bytes, memory.guaranteed(isOnline()));
     }
 
-    void setShare(long bytes) {
-        share = bytes;
-    }
-
-    void clearShare() {
-        if (share != Long.MAX_VALUE) {
-            share = Long.MAX_VALUE;
-        }
-    }
-
-    boolean dropsOldest() {
-        Overflow overflow = group.settings().backlog().overflow();
-        return overflow == Overflow.DROP_OLDEST
+    /** Whether a full backlog refuses new messages: always, or since slowing has not helped. */
+    boolean refusesWhenFull(Overflow overflow) {
+        return overflow == Overflow.REJECT_NEW
                 || (overflow == Overflow.SLOW && group.backpressure().hasTimedOut());
     }
 

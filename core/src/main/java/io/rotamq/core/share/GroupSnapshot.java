@@ -97,7 +97,7 @@ public record GroupSnapshot(
      * @param longestLine the greatest length of any queue since the backlog was last empty
      * @param keysInFlight routing keys that are locked by an unfinished delivery
      * @param behind whether publishers are being slowed
-     * @param dropping whether the oldest messages are dropped because slowing did not help in time
+     * @param timedOut whether slowing did not help in time, so that a full backlog refuses
      * @param retrying failed messages that wait for their next attempt
      */
     public record Waiting(
@@ -107,7 +107,7 @@ public record GroupSnapshot(
             int longestLine,
             int keysInFlight,
             boolean behind,
-            boolean dropping,
+            boolean timedOut,
             int retrying) {
         /** Without failed messages. */
         public Waiting(
@@ -117,8 +117,8 @@ public record GroupSnapshot(
                 int longestLine,
                 int keysInFlight,
                 boolean behind,
-                boolean dropping) {
-            this(messages, bytes, lines, longestLine, keysInFlight, behind, dropping, 0);
+                boolean timedOut) {
+            this(messages, bytes, lines, longestLine, keysInFlight, behind, timedOut, 0);
         }
     }
 

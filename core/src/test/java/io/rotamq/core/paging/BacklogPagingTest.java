@@ -105,7 +105,7 @@ class BacklogPagingTest {
     void behavesAsFullAtItsQuotaOfDisk() {
         rig =
                 new PagingRig(
-                        new CoreSettings.Paging(80_000, 1_000, 8, false, false, true),
+                        new CoreSettings.Paging(80_000, 1_000, 8, false, false, true, false),
                         PagingRig.group(StrategyName.RANDOM, Set.of()));
         rig.subscribe("worker", GROUP, 1).drop();
         rig.publish("t", 1, 1, 600);

@@ -30,7 +30,7 @@ class ClusterPagingTest {
 
     @BeforeEach
     void startNodes() {
-        world.paging = PagingRig.PAGING.withOfflineGrace(60_000);
+        world.paging = PagingRig.PAGING;
         world.authorizer =
                 new Authorizer() {
                     @Override

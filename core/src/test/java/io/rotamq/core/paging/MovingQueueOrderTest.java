@@ -38,7 +38,7 @@ class MovingQueueOrderTest {
         world = new ClusterWorld(seed, 2, GroupSettings.DEFAULTS, true);
         world.cluster =
                 new ClusterSettings(2_000, 1_000, 30_000, 2_000, 1_500, 1_000_000, replicated);
-        world.paging = PagingRig.PAGING.withOfflineGrace(600_000);
+        world.paging = PagingRig.PAGING;
         List.of("n1", "n2", "n3", "n4").forEach(world::start);
         world.pass(1_100);
         publisher = world.box("n2").client(1, "publisher");

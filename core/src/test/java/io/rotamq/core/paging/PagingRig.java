@@ -22,11 +22,11 @@ final class PagingRig {
     static final int RESIDENT = 16;
     static final int QUEUE_LIMIT = 20;
     static final CoreSettings.Paging PAGING =
-            new CoreSettings.Paging(1L << 30, 1_000, RESIDENT, false, false, false);
+            new CoreSettings.Paging(1L << 30, 1_000, RESIDENT, false, false, false, false);
 
     /** An automatic budget that about 500 messages fill. */
     static final CoreSettings.Paging SMALL_DISK =
-            new CoreSettings.Paging(80_000, 1_000, 8, false, false, false);
+            new CoreSettings.Paging(80_000, 1_000, 8, false, false, false, false);
 
     final DurableBroker broker;
 
@@ -45,6 +45,16 @@ final class PagingRig {
         return new CoreSettings(
                         2, usual.protocol(), usual.limits(), sessions, SharingSettings.of(group))
                 .with(paging);
+    }
+
+    /** With memory for about a thousand messages. */
+    static PagingRig withLittleMemory(CoreSettings.Paging paging, GroupSettings group) {
+        CoreSettings usual = settings(paging, group);
+        CoreSettings.Limits limits =
+                new CoreSettings.Limits(200_000, 65_536, 10_000, 100, 100, 100, 1 << 20, 0);
+        return new PagingRig(
+                new CoreSettings(2, usual.protocol(), limits, usual.sessions(), usual.sharing())
+                        .with(paging));
     }
 
     /** Keyed by topic, with small default limits and no slowing of publishers. */

@@ -116,7 +116,7 @@ class PagingSimulationTest {
                                             resident,
                                             false,
                                             false,
-                                            false));
+                                            false, false));
             broker = new DurableBroker(settings);
         }
 

@@ -88,21 +88,17 @@ class PagingUnderPressureTest {
     }
 
     @Test
-    void aQueueKeepsFlowingThroughItsPagesWhenFreeSpaceFalls() {
+    void aSessionRefusesPublishesAndDoesNotEndWhenOtherDataFillsTheDisk() {
         PagingRig rig = rig(PagingRig.PAGING, sessions(20, true), GroupSettings.DEFAULTS);
-        DurableBroker.Peer slow = rig.subscribe("slow", "t", 1);
+        DurableBroker.Peer slow = rig.subscribe("slow", "#", 1);
         rig.publish("t", 1, 1, 8_000);
         setSpareBytes(rig, 1);
         rig.passSeconds(1);
 
-        rig.publish("t", 1, 8_001, 12_000);
+        int accepted = publishUntilHeldUp(rig.connect("late"), rig.broker::settle);
+        rig.passSeconds(2);
 
-        assertThat(rig.broker.node().memoryUsed()).isLessThan(MEMORY / 2);
-        assertThat(rig.drain(slow))
-                .as("as many bytes as before, in messages with more digits")
-                .hasSizeGreaterThan(7_900)
-                .isSorted()
-                .endsWith(12_000);
+        assertThat(rig.drain(slow)).hasSize(8_000 + accepted).endsWith(accepted);
         rig.assertEmpty();
     }
 
@@ -130,7 +126,7 @@ class PagingUnderPressureTest {
     void messagesWithOneExpiryIntervalStayOnDiskAfterACrash() {
         PagingRig rig =
                 new PagingRig(
-                        new CoreSettings.Paging(1L << 30, 1_000, 4, true, false, false),
+                        new CoreSettings.Paging(1L << 30, 1_000, 4, true, false, false, false),
                         GroupSettings.DEFAULTS);
         rig.subscribe("away", "t", 1).drop();
         for (int number = 1; number <= 60; number++) {
@@ -147,7 +143,7 @@ class PagingUnderPressureTest {
 
     @Test
     void aSessionThatDropsTheNewestRefusesPublishesAtItsMemoryQuota() {
-        CoreSettings.Paging fixed = new CoreSettings.Paging(20_000, 1_000, 8, true, true, false);
+        CoreSettings.Paging fixed = new CoreSettings.Paging(20_000, 1_000, 8, true, true, false, true);
         PagingRig rig = rig(fixed, sessions(1_000_000, false), GroupSettings.DEFAULTS);
         rig.subscribe("away", "#", 1).drop();
 
@@ -185,7 +181,7 @@ class PagingUnderPressureTest {
                         Overflow.SLOW, 50, 1 << 20, 40, 20, 30_000, Set.of());
         PagingRig rig =
                 new PagingRig(
-                        new CoreSettings.Paging(800_000, 1_000, 8, false, false, true),
+                        new CoreSettings.Paging(800_000, 1_000, 8, false, false, true, false),
                         group(limits));
         DurableBroker.Peer worker = rig.subscribe("worker", GROUP, 1);
         DurableBroker.Peer healthy = rig.subscribe("healthy", GROUP, 1);
@@ -220,7 +216,7 @@ class PagingUnderPressureTest {
     void expiredMessagesOnDiskDisplaceNoOlderOne() {
         PagingRig rig =
                 new PagingRig(
-                        new CoreSettings.Paging(1L << 30, 1_000, 4, true, false, false),
+                        new CoreSettings.Paging(1L << 30, 1_000, 4, true, false, false, false),
                         GroupSettings.DEFAULTS);
         rig.subscribe("away", "t", 1).drop();
         DurableBroker.Peer telemetry = rig.connect("telemetry");

@@ -46,33 +46,10 @@ class SessionPagingTest {
     }
 
     @Test
-    void anOfflineSessionStopsAtTheDefaultLimit() {
-        rig.subscribe("away", "t", 1).drop();
-        rig.publish("t", 1, 1, 100);
-
-        assertThat(rig.drain(rig.connect("away"))).isEqualTo(range(81, 100));
-        assertThat(rig.dropped(DropReason.QUEUE_FULL)).isEqualTo(80);
-    }
-
-    @Test
-    void anOfflineSessionKeepsAsMuchAsItHeldWhenItDisconnected() {
-        DurableBroker.Peer slow = rig.subscribe("slow", "t", 1);
-        rig.publish("t", 1, 1, 102);
-        slow.drop();
-        rig.publish("t", 1, 103, 162);
-
-        List<Integer> expected = new ArrayList<>(List.of(1, 2));
-        expected.addAll(range(63, 162));
-        assertThat(rig.drain(rig.connect("slow"))).isEqualTo(expected);
-        assertThat(rig.dropped(DropReason.QUEUE_FULL)).isEqualTo(60);
-        rig.assertEmpty();
-    }
-
-    @Test
     void aLimitThatTheOperatorHasSetHolds() {
         rig =
                 new PagingRig(
-                        new CoreSettings.Paging(1L << 30, 1_000, 4, true, false, false),
+                        new CoreSettings.Paging(1L << 30, 1_000, 4, true, false, false, false),
                         GroupSettings.DEFAULTS);
         DurableBroker.Peer slow = rig.subscribe("slow", "t", 1);
         rig.publish("t", 1, 1, 100);
@@ -82,10 +59,10 @@ class SessionPagingTest {
     }
 
     @Test
-    void dropsTheOldestAtItsQuotaOfDisk() {
+    void dropsTheOldestAtItsQuotaOfDiskIfThatIsItsPolicy() {
         rig =
                 new PagingRig(
-                        new CoreSettings.Paging(80_000, 1_000, 4, false, false, true),
+                        new CoreSettings.Paging(80_000, 1_000, 4, false, true, true, true),
                         GroupSettings.DEFAULTS);
         DurableBroker.Peer slow = rig.subscribe("slow", "t", 1);
         rig.publish("t", 1, 1, 600);
@@ -97,11 +74,11 @@ class SessionPagingTest {
     }
 
     @Test
-    void continuesInMemoryUpToItsOwnLimitWhenTheAutomaticBudgetIsFull() {
+    void continuesInMemoryAtItsQuotaOfDisk() {
         rig = new PagingRig(PagingRig.SMALL_DISK, GroupSettings.DEFAULTS);
         rig.subscribe("slow", "t", 1);
         rig.publish("t", 1, 1, 1_500);
-        assertThat(rig.broker.node().pageBudget().used()).isBetween(80_000L, 81_000L);
+        assertThat(rig.broker.node().pageBudget().used()).isBetween(60_000L, 61_000L);
 
         rig.broker.crash();
 
@@ -110,8 +87,11 @@ class SessionPagingTest {
     }
 
     @Test
-    void dropsTheOldestAtItsOwnLimitWhenTheAutomaticBudgetIsFull() {
-        rig = new PagingRig(PagingRig.SMALL_DISK, GroupSettings.DEFAULTS);
+    void dropsTheOldestAtAWrittenLimitBeyondItsQuotaOfDisk() {
+        rig =
+                new PagingRig(
+                        new CoreSettings.Paging(80_000, 1_000, 8, false, true, false, false),
+                        GroupSettings.DEFAULTS);
         DurableBroker.Peer slow = rig.subscribe("slow", "t", 1);
         rig.publish("t", 1, 1, 12_000);
         long held = rig.broker.node().pageBudget().used() + rig.broker.node().memoryUsed();
@@ -143,7 +123,7 @@ class SessionPagingTest {
 
         rig.broker.crash(
                 PagingRig.settings(
-                        CoreSettings.Paging.of(0, 16, false, false, true), GroupSettings.DEFAULTS));
+                        new CoreSettings.Paging(0, 1_000, 16, false, false, true, false), GroupSettings.DEFAULTS));
 
         assertThat(rig.drain(rig.connect("slow"))).isEqualTo(range(1, 400));
     }
@@ -213,20 +193,5 @@ class SessionPagingTest {
         assertThat(received).hasSize(98).isSorted().doesNotContain(60);
         assertThat(rig.dropped(DropReason.UNREADABLE)).isEqualTo(1);
         rig.assertEmpty();
-    }
-
-    @Test
-    void aCleanSessionAbsorbsABurstUntilItStopsReading() {
-        DurableBroker.Peer clean = rig.broker.peer(1, "clean").connect(true, 0, null);
-        clean.subscribe("t", 1);
-        rig.publish("t", 1, 1, 200);
-        assertThat(rig.drain(clean)).isEqualTo(range(1, 200));
-
-        rig.publish("t", 1, 201, 300);
-        rig.passSeconds(11);
-        rig.publish("t", 1, 301, 330);
-
-        assertThat(rig.dropped(DropReason.QUEUE_FULL)).isEqualTo(30);
-        assertThat(rig.broker.node().total(Counter.PAGED_OUT)).isZero();
     }
 }

@@ -16,6 +16,6 @@ public final class TinyPages {
         }
         int pageBytes = seed % 3 == 0 ? 100 : 500;
         return new CoreSettings.Paging(
-                1L << 30, pageBytes, seed % 5 < 3 ? 2 : 3, false, false, false);
+                1L << 30, pageBytes, seed % 5 < 3 ? 2 : 3, false, false, false, false);
     }
 }

@@ -91,7 +91,7 @@ final class GroupViews {
         view.put("longest-line", waiting.longestLine());
         view.put("keys-in-flight", waiting.keysInFlight());
         view.put("publishers-slowed", waiting.behind());
-        view.put("dropping-oldest", waiting.dropping());
+        view.put("slow-limit-reached", waiting.timedOut());
         view.put("retrying", waiting.retrying());
         return view;
     }

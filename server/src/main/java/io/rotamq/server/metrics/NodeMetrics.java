@@ -65,7 +65,9 @@ public final class NodeMetrics implements MetricsSource, HealthCheck {
 
     @Override
     public String problem() {
-        return node.memoryProblem();
+        String memory = node.memoryProblem();
+        String disk = node.pageBudget().problem();
+        return memory.isEmpty() || disk.isEmpty() ? memory + disk : memory + "; " + disk;
     }
 
     private void latencies(MetricsSink sink) {
