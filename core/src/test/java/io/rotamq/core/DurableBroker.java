@@ -1,7 +1,6 @@
 package io.rotamq.core;
 
 import io.rotamq.core.lifecycle.ReplaceableSessions;
-import io.rotamq.mqtt.UserProperty;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Clock;
@@ -24,6 +23,7 @@ import io.rotamq.mqtt.Pubrel;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Suback;
 import io.rotamq.mqtt.Unsuback;
+import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.Will;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

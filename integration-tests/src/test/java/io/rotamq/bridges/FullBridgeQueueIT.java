@@ -3,9 +3,9 @@ package io.rotamq.bridges;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.DropReason;
-import io.rotamq.testkit.FreePort;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
+import io.rotamq.testkit.process.FreePort;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +17,7 @@ class FullBridgeQueueIT {
         try (Site site =
                 new Site(
                         directory,
-                        Site.bridge(FreePort.take(), "{filter: up, direction: out}"),
+                        Site.bridge(FreePort.take(), "{pattern: up}"),
                         "limits.memory=4MiB",
                         "storage.queues.max-bytes=4MiB")) {
             site.awaitText("/problem", "nothing listens at this address");

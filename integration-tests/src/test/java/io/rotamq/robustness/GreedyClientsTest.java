@@ -103,14 +103,18 @@ class GreedyClientsTest {
                 subscriber.subscribe(topic + greedy, 1);
                 for (int id = 1; id <= 60; id++) {
                     PublishPacket packet = PublishPacket.of(topic + greedy, "");
-                    assertThat(publisher.publish(packet.payload(large).qos(1, id)).code()).isZero();
-                    // Every shard takes part in eviction; a publisher that outruns it is refused.
-                    subscriber.ping();
+                    assertThat(publisher.publish(packet.payload(large).qos(1, id)).code())
+                            .as("accepted, with or without the subscriber")
+                            .isIn(0, 0x10);
+                    // Every shard takes part in trimming; a publisher that outruns it is refused.
+                    small.awaitShards();
                     await().pollInterval(Duration.ofMillis(1))
                             .until(() -> small.memoryUsed() <= memory + memory / 4);
                 }
+                assertThat(subscriber.readUntilClosed(MUCH_PATIENCE).getLast().code())
+                        .isEqualTo(0x97);
             }
-            assertThat(small.memoryUsed()).isBetween(memory / 2, 2 * memory);
+            await().until(() -> small.memoryUsed() == 0);
             RawClient healthy = small.v5();
             healthy.subscribe(topic, 1);
             publisher.publish(PublishPacket.of(topic, "").payload(large).qos(1, 1));

@@ -131,7 +131,8 @@ final class WorkOptions {
             names = "--session-expiry",
             paramLabel = "TIME",
             description =
-                    "With --client-id: how long the session outlives a connection (default: for ever).")
+                    "With --client-id: how long the session outlives a connection (default: for"
+                        + " ever).")
     private @Nullable String sessionExpiry;
 
     @Option(

@@ -35,17 +35,12 @@ final class OfflineSessionTables {
                 (withMessages - withSessions) / messages);
     }
 
-    /**
-     * The heap that they need, of 512 MiB, when a back end gets all messages too.
-     */
+    /** The heap that they need, of 512 MiB, when a back end gets all messages too. */
     static void heap(Harness harness) throws IOException {
         int sessions = harness.scaled(SESSIONS);
         int messages = sessions * MESSAGES_EACH;
         // The default allowance, a fifth of the heap, admits some 45,000 sessions.
-        Node node =
-                harness.build()
-                        .withHeap("512m")
-                        .node("session.memory=256MiB");
+        Node node = harness.build().withHeap("512m").node("session.memory=256MiB");
         Probe.createSessions(node.address(), sessions, i -> "device" + i, i -> "t/" + i);
         Probe.createSessions(node.address(), 1, _ -> "back-end", _ -> "t/#");
         double empty = node.jvm().liveMebibytes();

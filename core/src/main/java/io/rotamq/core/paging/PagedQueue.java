@@ -409,7 +409,11 @@ public final class PagedQueue<T> {
     public boolean canSpill() {
         return pager.canWrite()
                 && SpillPolicy.canSpill(
-                        pager.budget(), bytes, peakBytes, host.needsOverdraft(), host.growsOnDisk());
+                        pager.budget(),
+                        bytes,
+                        peakBytes,
+                        host.needsOverdraft(),
+                        host.growsOnDisk());
     }
 
     /** False if it must be called again after a commit. */

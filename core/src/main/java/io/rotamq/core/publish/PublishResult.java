@@ -92,7 +92,9 @@ public sealed interface PublishResult {
 
     /** Nobody received the message. */
     enum Refused implements PublishResult {
-        BACKLOG_FULL(DropReason.BACKLOG_REJECTED, "the backlog of a group is full: start its workers, or see rotamq status"),
+        BACKLOG_FULL(
+                DropReason.BACKLOG_REJECTED,
+                "the backlog of a group is full: start its workers, or see rotamq status"),
         MEMORY_FULL(DropReason.MEMORY, "the broker holds as many messages as it may"),
         PEER_QUEUE_FULL(
                 DropReason.PEER_LOST,

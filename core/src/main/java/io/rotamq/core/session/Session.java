@@ -229,7 +229,9 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
         return outbox.limits.heldBytes();
     }
 
-    /** Applies its overflow policy if it holds more than {@code share} bytes; true if it must end. */
+    /**
+     * Applies its overflow policy if it holds more than {@code share} bytes; true if it must end.
+     */
     public boolean trim(long share) {
         return outbox.limits.trim(share);
     }

@@ -355,7 +355,11 @@ final class UnfinishedDeliveries {
             member.drop(DropReason.QOS2_SESSION_ENDED, port.meter(), message);
         } else {
             port.meter()
-                    .dropMessage(session.outbox.limits.endReason(), session, message, session.clientId());
+                    .dropMessage(
+                            session.outbox.limits.endReason(),
+                            session,
+                            message,
+                            session.clientId());
         }
     }
 

@@ -8,7 +8,8 @@ import java.util.Objects;
 
 /**
  * Keeps backlogs within their limits: switches back-pressure on and off for a whole group or one
- * routing key, and drops the oldest messages where that is allowed. Runs on the group's owner shard.
+ * routing key, and drops the oldest messages where that is allowed. Runs on the group's owner
+ * shard.
  */
 final class BacklogLimiter {
     private final GroupPort port;

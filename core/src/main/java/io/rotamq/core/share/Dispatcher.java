@@ -178,7 +178,9 @@ public final class Dispatcher {
     private @Nullable Backpressure backlog(
             Group group, GroupPolicy policy, Message message, @Nullable MessageRef ref) {
         BacklogLimits limits = policy.settings().backlog();
-        if (message.qos() == 0 && group.quota.refusesWhenFull(limits.overflow()) && group.isFull()) {
+        if (message.qos() == 0
+                && group.quota.refusesWhenFull(limits.overflow())
+                && group.isFull()) {
             group.drops()
                     .dropMessage(DropReason.BACKLOG_FULL, meter, message, null, message.topic());
             port.drop(ref);

@@ -71,7 +71,8 @@ class ExpiredFirstTest {
                                                 4,
                                                 true,
                                                 false,
-                                                false, false)));
+                                                false,
+                                                false)));
         rig.subscribe("reader", queue.is("GROUP") ? "$share/g/#" : "#", 1).drop();
         return rig;
     }

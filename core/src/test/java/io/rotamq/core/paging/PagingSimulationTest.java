@@ -116,7 +116,8 @@ class PagingSimulationTest {
                                             resident,
                                             false,
                                             false,
-                                            false, false));
+                                            false,
+                                            false));
             broker = new DurableBroker(settings);
         }
 

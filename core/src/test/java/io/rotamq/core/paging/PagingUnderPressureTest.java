@@ -143,7 +143,8 @@ class PagingUnderPressureTest {
 
     @Test
     void aSessionThatDropsTheNewestRefusesPublishesAtItsMemoryQuota() {
-        CoreSettings.Paging fixed = new CoreSettings.Paging(20_000, 1_000, 8, true, true, false, true);
+        CoreSettings.Paging fixed =
+                new CoreSettings.Paging(20_000, 1_000, 8, true, true, false, true);
         PagingRig rig = rig(fixed, sessions(1_000_000, false), GroupSettings.DEFAULTS);
         rig.subscribe("away", "#", 1).drop();
 

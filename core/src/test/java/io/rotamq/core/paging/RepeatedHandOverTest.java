@@ -130,7 +130,8 @@ class RepeatedHandOverTest {
             random = new Random(seed * 0x9E37_79B9_7F4A_7C15L);
             world = new ClusterWorld(seed, 2, SETTINGS, true);
             int resident = List.of(4, 16, 40, 150).get(seed % 4);
-            world.paging = new CoreSettings.Paging(1L << 30, 1_000, resident, false, false, false, false);
+            world.paging =
+                    new CoreSettings.Paging(1L << 30, 1_000, resident, false, false, false, false);
             world.cluster =
                     new ClusterSettings(2_000, 1_000, 30_000, 2_000, 1_500, 100_000, replicated);
             NODES.forEach(world::start);

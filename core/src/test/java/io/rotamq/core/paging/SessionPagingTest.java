@@ -123,7 +123,8 @@ class SessionPagingTest {
 
         rig.broker.crash(
                 PagingRig.settings(
-                        new CoreSettings.Paging(0, 1_000, 16, false, false, true, false), GroupSettings.DEFAULTS));
+                        new CoreSettings.Paging(0, 1_000, 16, false, false, true, false),
+                        GroupSettings.DEFAULTS));
 
         assertThat(rig.drain(rig.connect("slow"))).isEqualTo(range(1, 400));
     }

@@ -87,7 +87,8 @@ class SlowMemberSimulationTest {
                             2 + random.nextInt(22),
                             false,
                             false,
-                            false, false);
+                            false,
+                            false);
             broker =
                     new DurableBroker(
                             new CoreSettings(

@@ -144,6 +144,20 @@ class PlainGroupIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--status-interval=1m", "--client-id=named"})
+    void theSessionThatKeepsTheGroupDoesNotExpire(String option) {
+        Pool pool = plain();
+        pool.work(option, "--", "true").close();
+        awaitOffline(pool);
+
+        String id = view(pool).at("/members/0/client-id").asString();
+        JsonNode client =
+                JsonMapper.shared().readTree(pool.rotamq("clients", "show", id, "--json"));
+
+        assertThat(client.required("session-expiry").asLong()).isEqualTo(0xFFFF_FFFFL);
+    }
+
     @Test
     void aDurableGroupKeepsNoSessionOfARunner() {
         try (TestBroker broker = administered()) {
