@@ -328,7 +328,7 @@ components:
         kind:
           type: string
           enum: [no_workers, workers_paused, stuck_job, lagging, paused, disk_quota, dead_letters, dead_letters_unreachable, rejections_discarded,
-                 partitions_unavailable, leader_busy, unmatched_rule, dead_letters_expiring, moving_backlog, keys_stopped, stream_limit,
+                 partitions_unavailable, leader_busy, unmatched_rule, dead_letters_expiring, dead_letters_full, moving_backlog, keys_stopped, stream_limit,
                  messages_rejected, ids_missing, key_missing, key_constant, keys_unmatched, changing, stream_unread, same_name, failing_jobs]
         text: {type: string}
         fix: {type: string}

@@ -2,17 +2,10 @@ paths:
   /api/v1/groups:
     post:
       operationId: createGroup
-      summary: Create a durable group, and its stream unless one covers the filter
+      summary: Create a durable group, and its stream unless one fits
       description: >-
         Omitted options have their x-pool-default. A plain group of that name is converted, and keeps its backlog, its order and the
         options that it was given. A group that is durable already must have the options that the request names.
-      parameters:
-        - name: defaults
-          in: query
-          description: >-
-            With recommended, a new group that is given neither retry-for nor max-attempts retries a failing job for 24 hours.
-            Otherwise retry-for is 0.
-          schema: {type: string, enum: [basic, recommended]}
       x-body: {$ref: "#/components/schemas/NewGroup"}
       x-answer: {$ref: "#/components/schemas/CreatedGroup"}
   /api/v1/group:
@@ -32,12 +25,12 @@ components:
     NewGroup:
       allOf: [{$ref: "#/components/schemas/GroupSettings"}]
       type: object
-      description: The type is key_shared if a key is given, and otherwise shared.
+      description: The type is key_shared if a key or a stream with a key is given, and otherwise shared.
       required: [share, filter]
       properties:
         share: {type: string}
         filter: {type: string}
-        stream: {type: string, description: The name of a new stream}
+        stream: {type: string, description: "The stream to read, or the name of a new one"}
         partitions: {type: integer, description: Of a new stream}
         deduplicate: {$ref: "#/components/schemas/Deduplicate"}
         sequence: {$ref: "#/components/schemas/Sequence"}

@@ -197,7 +197,7 @@ export function createGroupButton(filter = "") {
       // The form proposes an affinity, which only key_shared has.
       if (!body.key || (body.type ?? "key_shared") !== "key_shared") delete body.affinity;
       /** @type {{ created: boolean, subscription: Api.GroupId }} */
-      const { created, subscription } = await change("POST", "/groups", { query: { defaults: "recommended" }, body });
+      const { created, subscription } = await change("POST", "/groups", { body });
       navigate("group", groupId(subscription));
       return created ? "Group created." : "The group exists already.";
     },

@@ -20,6 +20,7 @@ const KINDS = {
   stream_limit: ["Refusing publishes", "bad"],
   keys_stopped: ["Keys stopped", "bad"],
   keys_unmatched: ["Keys without a worker", "bad"],
+  dead_letters_full: ["Dead-letter store filling", "bad"],
   dead_letters_expiring: ["Dead letters expiring", "bad"],
   key_missing: ["Key not found", "warn"],
   key_constant: ["Only one key", "warn"],
@@ -51,6 +52,7 @@ const FIXES = {
   ids_missing: "Send an id, or correct the source in the stream's options.",
   paused: "Resume it on the group's page.",
   dead_letters: "Redrive or discard them.",
+  dead_letters_full: "Redrive or discard the oldest.",
   dead_letters_expiring: "Redrive or discard them, or raise the limit on the stream's page.",
 };
 
@@ -61,6 +63,7 @@ const FIXES = {
 const TABS = {
   failing_jobs: { label: "Show the failing jobs", tab: "jobs", state: "failing" },
   dead_letters: { label: "Show the dead letters", tab: "dead-letters" },
+  dead_letters_full: { label: "Show the dead letters", tab: "dead-letters" },
   dead_letters_expiring: { label: "Show the dead letters", tab: "dead-letters" },
 };
 

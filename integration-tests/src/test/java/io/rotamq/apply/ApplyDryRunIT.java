@@ -65,10 +65,10 @@ class ApplyDryRunIT extends ApplyingBroker {
     @Test
     void findsWhatTheNewDefinitionOfAGroupDoesNotAllow() throws IOException {
         output("groups create pool jobs/#");
-        output("groups create ordered orders/# --sequence json:n");
+        output("groups create ordered orders/# --key client-id --sequence json:n");
 
         refuses(
-                "{name: ordered, filter: orders/+, sequence.number: 'json:n'}",
+                "{name: ordered, filter: orders/+, key: client-id, sequence.number: 'json:n'}",
                 "",
                 "has the option sequence");
         refuses("{name: pool, filter: $SYS/#}", "", "reserved for the broker");

@@ -46,7 +46,13 @@ class ApplyTwiceIT extends ApplyingBroker {
         twice(file.formatted("v2/#", ""), "");
         publish("v2", 2);
 
-        assertThat(twice(file.formatted("v3/#", ", deduplicate.id: 'json:id'"), " --prune"))
+        assertThat(
+                        twice(
+                                file.formatted(
+                                        "v3/#",
+                                        ", key: client-id, type: shared, deduplicate.id:"
+                                            + " 'json:id'"),
+                                " --prune"))
                 .contains("filter: v2/# -> v3/#", "deduplicate.id: none -> json:id");
 
         assertThat(backlog("pool")).isEqualTo(3);
@@ -80,7 +86,7 @@ class ApplyTwiceIT extends ApplyingBroker {
 
     @Test
     void aNewGroupThatInheritsAStreamGetsWhatTheFileSaysAtOnce() throws IOException {
-        output("groups create old jobs/# --partitions 4 --deduplicate json:id");
+        output("groups create old jobs/# --partitions 4 --key client-id --deduplicate json:id");
 
         twice("groups: [{name: new, filter: jobs/#}]", " --prune");
 
@@ -89,8 +95,10 @@ class ApplyTwiceIT extends ApplyingBroker {
 
     @Test
     void aGroupThatStaysDoesNotChangeTheGateOfOneThatIsLeaving() throws IOException {
-        String file = "groups: [{name: a, filter: t/#, %s}, {name: b, filter: t/#}]";
-        twice(file.formatted("deduplicate.id: 'json:id'"), "");
+        String file =
+                "groups: [{name: a, filter: t/#, %s}, {name: b, filter: t/#, stream: a, type:"
+                    + " shared}]";
+        twice(file.formatted("key: client-id, deduplicate.id: 'json:id'"), "");
         publish("t", 1);
         assertThat(rotamq(apply(file.formatted("key: topic"))).err())
                 .contains("its new stream takes deduplicate.id");

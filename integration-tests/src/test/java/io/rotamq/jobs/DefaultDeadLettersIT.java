@@ -26,7 +26,7 @@ class DefaultDeadLettersIT {
                                 .user("rotamq-settle", "dead"));
             }
             group.await("/dead-letters/waiting", 7);
-            assertThat(group.output("streams show rotamq-dead-letters")).contains("14d");
+            assertThat(group.output("streams show rotamq-dead-letters")).doesNotContain("14d");
             assertThat(group.problems()).containsExactly("dead_letters");
 
             group.output("streams update rotamq-dead-letters --max-messages 8");

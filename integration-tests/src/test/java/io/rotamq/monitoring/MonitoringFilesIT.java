@@ -57,7 +57,8 @@ class MonitoringFilesIT {
             post(
                     broker,
                     "",
-                    "{\"name\": \"s\", \"topics\": [\"s/#\"], \"sequence.number\": \"json:n\"}");
+                    "{\"name\": \"s\", \"topics\": [\"s/#\"], \"key\": \"topic\","
+                        + " \"sequence.number\": \"json:n\"}");
             post(broker, "/s/subscriptions", "{\"share\": \"g\", \"filter\": \"s/#\"}");
             broker.v5().subscribe("$share/g/jobs", 1);
             lines.addAll(Scrape.of(broker).lines());

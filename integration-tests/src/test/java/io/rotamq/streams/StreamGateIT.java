@@ -30,7 +30,7 @@ class StreamGateIT {
     static void start(@TempDir Path data) {
         api = new ApiBroker("storage.enabled=true", "node.data=" + data);
         rotamq("streams create plain --topic plain/#");
-        rotamq("streams create numbered --topic numbered/# --sequence json:n");
+        rotamq("streams create numbered --topic numbered/# --key client-id --sequence json:n");
     }
 
     @AfterAll
@@ -85,7 +85,9 @@ class StreamGateIT {
 
     @Test
     void aBackupHasCheckpointsAndParkedMessages(@TempDir Path directory) {
-        rotamq("streams create saved --topic saved/# --sequence json:n" + " --gap-timeout 1h");
+        rotamq(
+                "streams create saved --topic saved/# --key client-id --sequence json:n"
+                        + " --gap-timeout 1h");
         publish(api.client("saver"), "saved/a", 1, 3);
         Path backup = directory.resolve("backup");
         assertThat(api.send("POST", "/backup", "{'directory':'" + backup + "'}").statusCode())
@@ -185,8 +187,8 @@ class StreamGateIT {
     @Test
     void anMqtt3WorkerLearnsOfGapsAndReasonsFromTheTopic() {
         rotamq(
-                "streams create old --topic old/# --sequence json:n --sequence-first 1"
-                        + " --gap-timeout 100ms --rejected-topic aside/{reason}");
+                "streams create old --topic old/# --key client-id --sequence json:n"
+                    + " --sequence-first 1 --gap-timeout 100ms --rejected-topic aside/{reason}");
         rotamq("groups create audit aside/+ --start earliest");
         RawClient worker = api.client(ConnectPacket.v4("auditor"));
         worker.subscribe("$share/audit/aside/+", 1);
@@ -214,8 +216,8 @@ class StreamGateIT {
         RawClient device = api.client("editor");
         publish(device, "edit/a", 1, 1);
         rotamq(
-                "streams update edit --deduplicate json:id --deduplicate-window 1h --sequence"
-                        + " json:n --gap-timeout 1h");
+                "streams update edit --key client-id --deduplicate json:id --deduplicate-window 1h"
+                    + " --sequence json:n --gap-timeout 1h");
         publish(device, "edit/a", 2, 4);
         assertThat(rotamq("streams update edit --max-parked 5"))
                 .contains(

@@ -108,7 +108,7 @@ final class PoolCommands {
             CommandSpec command =
                     OptionFlags.addGate(
                             OptionFlags.add(
-                                    new Create(context), GroupOption.ALL, GroupOptions.POOL));
+                                    new Create(context), GroupOption.ALL, GroupOptions.DURABLE));
             return new OptionSections()
                     .section("Order", "--key", "--affinity", "--type")
                     .section("Failing jobs", "--retry-for", "--max-attempts", "--ack-timeout")
@@ -136,9 +136,7 @@ final class PoolCommands {
             body.put("stream", stream);
             body.put("partitions", partitions);
             body.put("start", start);
-            JsonNode answer =
-                    postUntilMoved(
-                            broker, "/api/v1/groups?defaults=recommended", "share", "filter");
+            JsonNode answer = postUntilMoved(broker, "/api/v1/groups", "share", "filter");
             nameIsShared =
                     !printsJson()
                             && isShared(broker, answer.at("/subscription/share").asString(""));

@@ -61,7 +61,10 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
                         OptionFlags.addOfStream(
                                 CommandSpec.forAnnotatedObject(command.method("update")),
                                 StreamOption.ALL.stream()
-                                        .filter(each -> !each.isFixed())
+                                        .filter(
+                                                each ->
+                                                        !each.isFixed()
+                                                                || each.equals(StreamOption.KEY))
                                         .toList()));
         all.put("delete", () -> "delete");
         all.put("read", () -> new Read(context));
@@ -74,7 +77,7 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
                         OptionFlags.add(
                                 command.method("subscribe"),
                                 GroupOption.OF_SUBSCRIPTIONS,
-                                GroupOptions.DEFAULTS));
+                                GroupOptions.DURABLE));
         all.put("unsubscribe", () -> "unsubscribe");
         return command.withNeeded(all, asked);
     }

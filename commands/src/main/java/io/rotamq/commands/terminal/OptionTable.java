@@ -15,9 +15,11 @@ import tools.jackson.databind.JsonNode;
 /** The options of a group, one to a row. */
 public final class OptionTable {
     private final Map<String, String> values = new LinkedHashMap<>();
+    private final GroupOptions defaults;
 
     /** From a group's view in the API. */
     public OptionTable(JsonNode group) {
+        defaults = group.hasNonNull("stream") ? GroupOptions.DURABLE : GroupOptions.DEFAULTS;
         flatten("", group.path("settings"));
         group.path("automatic").forEach(key -> values.replace(key.asString(""), OrAuto.AUTO));
     }
@@ -45,10 +47,10 @@ public final class OptionTable {
         return this;
     }
 
-    private static String standard(GroupOption<?> option) {
+    private String standard(GroupOption<?> option) {
         return option.type() instanceof OptionType.Auto
                 ? OrAuto.AUTO
-                : OptionSettings.json(GroupOptions.DEFAULTS, option).toString();
+                : OptionSettings.json(defaults, option).toString();
     }
 
     /** After an empty line; nothing if there are none. */

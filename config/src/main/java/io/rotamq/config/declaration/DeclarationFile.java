@@ -4,7 +4,6 @@ import io.rotamq.config.lint.Lint;
 import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.config.parser.EntryListType;
 import io.rotamq.config.parser.Glob;
-import io.rotamq.config.parser.Origin;
 import io.rotamq.config.parser.RawValue;
 import io.rotamq.config.parser.Schema;
 import io.rotamq.config.parser.Setting;
@@ -61,17 +60,10 @@ public record DeclarationFile(
 
     /** Fails at the first mistake, and names its line. */
     public static DeclarationFile read(Path file) throws ConfigurationException {
-        Map<Setting<?>, RawValue> assigned =
-                new HashMap<>(YamlFile.read(file, Schema.of(SECTIONS)));
+        Map<Setting<?>, RawValue> assigned = YamlFile.read(file, Schema.of(SECTIONS));
         if (assigned.isEmpty()) {
             throw new ConfigurationException(
                     file + ": the file has none of groups, streams and acl");
-        }
-        if (assigned.get(GROUPS)
-                instanceof RawValue.Table(String key, var entries, Origin origin)) {
-            List<RawValue.Entry> typed =
-                    entries.stream().map(DeclaredGroup::withImpliedType).toList();
-            assigned.put(GROUPS, new RawValue.Table(key, typed, origin));
         }
         Values values = Values.of(assigned);
         var groups = read(values, GROUPS, DeclaredGroup::of, group -> "group " + group.group());
@@ -82,9 +74,6 @@ public record DeclarationFile(
                 read(values, STREAMS, DeclarationFile::stream, each -> "stream " + each.name());
         var acl = read(values, ACL, SecuritySettings::runtimeRule, DeclarationFile::describe);
         Lint.checkLists(values, List.of(GROUPS, STREAMS, ACL));
-        if (groups != null && streams != null) {
-            warnOfLostOrder(values, groups, streams);
-        }
         return new DeclarationFile(groups, streams, acl, values.warnings());
     }
 
@@ -100,21 +89,6 @@ public record DeclarationFile(
                         "group %s is declared twice, first at %s; if you mean two groups of that name, write the stream of each"
                                 .formatted(
                                         group.value().name(), first.entry().origin().describe()));
-            }
-        }
-    }
-
-    private static void warnOfLostOrder(
-            Values values,
-            List<Declaration<DeclaredGroup>> groups,
-            List<Declaration<StreamDefinition>> streams) {
-        Map<String, StreamDefinition> byName = new HashMap<>();
-        streams.forEach(each -> byName.put(each.value().name(), each.value()));
-        for (Declaration<DeclaredGroup> group : groups) {
-            StreamDefinition stream = byName.get(group.value().stream());
-            if (stream != null) {
-                Lint.lostOrder(group.entry(), stream)
-                        .ifPresent(text -> values.warn(group.entry(), text));
             }
         }
     }

@@ -31,12 +31,14 @@ import org.jspecify.annotations.Nullable;
  * A durable group as the file wants it. The maps have the keys and values of a request.
  *
  * @param options its type and every option of a subscription, also those left to their default
+ * @param typed whether the file gives its type or its key
  * @param ofStream the options of its stream that the file gives
  * @param ofRule the options that the file gives and that a subscription does not store
  */
 public record DeclaredGroup(
         SubscriptionFilter group,
         Map<String, String> options,
+        boolean typed,
         Map<String, String> ofStream,
         Map<String, String> ofRule,
         @Nullable String stream,
@@ -89,7 +91,7 @@ public record DeclaredGroup(
                                 STREAM,
                                 StreamOptions.startSetting()));
         OF_STREAM.forEach(option -> settings.add(option.setting()));
-        settings.addAll(OptionSettings.of(GroupOption.OF_SUBSCRIPTIONS));
+        settings.addAll(OptionSettings.ofDurable());
         settings.addAll(OptionSettings.of(OF_RULE));
         Map<String, Setting<?>> aliases = flagsOf(OF_STREAM);
         aliases.put("share", NAME);
@@ -112,9 +114,7 @@ public record DeclaredGroup(
     /** What {@code groups create} gives a group for which the options with these keys are given. */
     public static Map<String, String> defaults(Predicate<String> isGiven) {
         GroupOptions standard =
-                isGiven.test(GroupOption.MAX_ATTEMPTS.key())
-                        ? GroupOptions.POOL.with(GroupOption.RETRY_FOR, 0L)
-                        : GroupOptions.POOL;
+                OptionSettings.durableDefaults(isGiven.test(GroupOption.MAX_ATTEMPTS.key()));
         boolean keyed = isGiven.test(StreamOption.KEY.key());
         return texts(keyed ? SubscriptionType.KEY_SHARED : SubscriptionType.SHARED, standard);
     }
@@ -129,17 +129,13 @@ public record DeclaredGroup(
         return texts;
     }
 
-    /** The entry with the type that its key implies, which the warnings about it depend on. */
-    static RawValue.Entry withImpliedType(RawValue.Entry entry) {
-        Map<Setting<?>, RawValue> assigned = new HashMap<>(entry.assigned());
-        RawValue key = assigned.get(StreamOption.KEY.setting());
-        if (key != null) {
-            String type = SubscriptionType.KEY_SHARED.label();
-            assigned.putIfAbsent(
-                    StreamOptions.typeSetting(),
-                    new RawValue.Scalar(key.key(), type, key.origin()));
+    /** Its options, with this type if the file leaves that to the stream that it names. */
+    public Map<String, String> optionsWith(SubscriptionType ofStream) {
+        Map<String, String> all = new LinkedHashMap<>(options);
+        if (!typed && stream != null) {
+            all.put(TYPE, ofStream.label());
         }
-        return new RawValue.Entry(entry.name(), entry.origin(), assigned);
+        return all;
     }
 
     static DeclaredGroup of(RawValue.Entry entry) throws ConfigurationException {
@@ -162,6 +158,7 @@ public record DeclaredGroup(
                         values.get(NAME),
                         Objects.requireNonNull(TopicFilter.parse(values.get(FILTER)))),
                 options,
+                given.containsKey(TYPE) || ofStream.containsKey(StreamOption.KEY.key()),
                 ofStream,
                 given(values, OF_RULE),
                 values.get(STREAM).isBlank() ? null : Tokens.unquote(values.get(STREAM)),
@@ -172,7 +169,8 @@ public record DeclaredGroup(
 
     private static Map<String, String> given(Values values, List<GroupOption<?>> options) {
         Map<String, String> texts = new LinkedHashMap<>();
-        options.forEach(option -> putIfSet(values, OptionSettings.of(option), option.key(), texts));
+        options.forEach(
+                option -> putIfSet(values, OptionSettings.ofDurable(option), option.key(), texts));
         return texts;
     }
 

@@ -15,7 +15,6 @@ import io.rotamq.config.settings.RetainedSettings;
 import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.config.settings.SessionSettings;
 import io.rotamq.config.settings.Settings;
-import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.config.settings.StreamSettings;
 import io.rotamq.config.sharing.OptionSettings;
 import io.rotamq.config.sharing.SharingRule;
@@ -54,7 +53,6 @@ public final class Lint {
         CaveatCheck.check(values, Settings.ALL);
         lint.zeroLimits();
         lint.rules();
-        lint.untypedGroups(configuration.streams().declared());
         lint.bridges(configuration);
         lint.deadLetters(configuration);
         lint.exposedAdmin(configuration.admin(), configuration.node().adminAccess());
@@ -142,33 +140,6 @@ public final class Lint {
         values.warn(
                 limit,
                 "0 does not mean unlimited: " + effect + "; allowed: " + limit.type().allowed());
-    }
-
-    private void untypedGroups(List<StreamDefinition> streams) throws ConfigurationException {
-        List<RawValue.Entry> entries = values.get(StreamSettings.STREAMS);
-        Setting<?> onReject = OptionSettings.of(GroupOption.ON_REJECT);
-        for (int i = 0; i < entries.size(); i++) {
-            for (RawValue.Entry group : StreamOptions.subscriptions(entries.get(i))) {
-                String rejections =
-                        group.assigned().containsKey(onReject)
-                                ? ""
-                                : ". Unlike a group of rotamq groups create, it also discards the"
-                                      + " jobs that a worker rejects; to retry them, add on-reject:"
-                                      + " redeliver";
-                lostOrder(group, streams.get(i))
-                        .ifPresent(text -> values.warn(group, text + rejections));
-            }
-        }
-    }
-
-    /** The warning for a group whose author has probably taken the stream's key to keep order. */
-    public static Optional<String> lostOrder(RawValue.Entry group, StreamDefinition stream) {
-        return group.assigned().containsKey(StreamOptions.typeSetting())
-                        || stream.key().equals(RoutingKey.BY_CLIENT_ID)
-                ? Optional.empty()
-                : Optional.of(
-                        "without a type, its jobs run in any order, although stream %s has the key %s; add type: key_shared, or type: shared if that is meant"
-                                .formatted(stream.name(), StreamOptions.describe(stream.key())));
     }
 
     /** A bridge's queue is that of a session. */

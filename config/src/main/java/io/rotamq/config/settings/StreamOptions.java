@@ -56,7 +56,8 @@ public final class StreamOptions {
                     "type",
                     ValueTypes.choice(SubscriptionType.class),
                     "shared",
-                    "How messages are divided among workers.");
+                    "How messages are divided among workers. If the stream has a key other than"
+                            + " `client-id`, or a gate, the default is `key_shared`.");
     private static final Setting<Position> START =
             Setting.of(
                     "start",
@@ -69,7 +70,7 @@ public final class StreamOptions {
                     "sharing.",
                     Stream.concat(
                                     Stream.of(SHARE, FILTER, TYPE, START),
-                                    OptionSettings.of(GroupOption.OF_SUBSCRIPTIONS).stream())
+                                    OptionSettings.ofDurable().stream())
                             .toList());
 
     private static final Setting<List<RawValue.Entry>> SUBSCRIPTIONS =
@@ -85,6 +86,10 @@ public final class StreamOptions {
                                     StreamOption.ALL.stream().map(StreamOption::setting),
                                     Stream.of(SUBSCRIPTIONS))
                             .toList());
+
+    private static final String NEEDS_KEY =
+            "counts per key, so it needs a key; give one such as topic-level:2, or client-id if"
+                    + " every publisher keeps its client identifier";
 
     private StreamOptions() {}
 
@@ -117,10 +122,6 @@ public final class StreamOptions {
 
     public static StreamDefinition stream(RawValue.Entry entry) throws ConfigurationException {
         Values values = require(entry, StreamOption.NAME.setting(), StreamOption.TOPICS.setting());
-        List<SubscriptionDefinition> subscriptions = new ArrayList<>();
-        for (RawValue.Entry each : values.get(SUBSCRIPTIONS)) {
-            subscriptions.add(subscription(each));
-        }
         Retention retention =
                 new Retention(
                         StreamOption.MAX_AGE.in(values).toMillis(),
@@ -137,17 +138,35 @@ public final class StreamOptions {
                     StreamOption.SLOTS.setting(),
                     "is more than the number of partitions, each of which is in one slot");
         }
-        return new StreamDefinition(
-                0,
-                StreamOption.NAME.in(values).strip(),
-                StreamOption.TOPICS.in(values),
-                StreamOption.PARTITIONS.in(values),
-                StreamOption.KEY.in(values),
-                retention,
-                StreamOption.CLIENT_SUBSCRIPTIONS.in(values),
-                subscriptions,
-                gate(values),
-                new SlotMap(StreamOption.SLOTS.in(values), List.of()));
+        StreamDefinition stream =
+                new StreamDefinition(
+                        0,
+                        StreamOption.NAME.in(values).strip(),
+                        StreamOption.TOPICS.in(values),
+                        StreamOption.PARTITIONS.in(values),
+                        StreamOption.KEY.in(values),
+                        retention,
+                        StreamOption.CLIENT_SUBSCRIPTIONS.in(values),
+                        List.of(),
+                        gate(values),
+                        new SlotMap(StreamOption.SLOTS.in(values), List.of()));
+        if (stream.gate().isOn() && !values.isSet(StreamOption.KEY.setting())) {
+            throw values.conflict(gateSource(stream.gate()).setting(), NEEDS_KEY);
+        }
+        List<SubscriptionDefinition> subscriptions = new ArrayList<>();
+        for (RawValue.Entry each : values.get(SUBSCRIPTIONS)) {
+            subscriptions.add(subscription(each, stream.defaultType()));
+        }
+        return stream.with(0, subscriptions);
+    }
+
+    /** The refusal of a gate whose key nobody has named. */
+    public static StreamException lacksKey(GateOptions gate) {
+        return StreamException.invalid(gateSource(gate).key() + ": " + NEEDS_KEY);
+    }
+
+    private static StreamOption<?> gateSource(GateOptions gate) {
+        return gate.deduplicate() == null ? StreamOption.NUMBER : StreamOption.ID;
     }
 
     /** A source that is set to none removes the options that depend on it. */
@@ -195,14 +214,26 @@ public final class StreamOptions {
     public static SubscriptionDefinition subscription(Map<String, ?> base, Map<?, ?> request)
             throws StreamException {
         try {
-            return subscription(entry("subscription", SUBSCRIPTION, base, request));
+            return subscription(
+                    entry("subscription", SUBSCRIPTION, base, withRetryForRestored(request)),
+                    SubscriptionType.SHARED);
         } catch (ConfigurationException e) {
             throw invalid(e);
         }
     }
 
-    private static SubscriptionDefinition subscription(RawValue.Entry entry)
-            throws ConfigurationException {
+    /** Left to itself, a null would make it 0, because the base has {@code max-attempts}. */
+    private static Map<?, ?> withRetryForRestored(Map<?, ?> request) {
+        Map<Object, Object> all = new LinkedHashMap<>(request);
+        Setting<Long> retryFor = OptionSettings.ofDurable(GroupOption.RETRY_FOR);
+        if (all.containsKey(retryFor.key())) {
+            all.putIfAbsent(retryFor.key(), retryFor.defaultText());
+        }
+        return all;
+    }
+
+    private static SubscriptionDefinition subscription(
+            RawValue.Entry entry, SubscriptionType standard) throws ConfigurationException {
         Values values = require(entry, SHARE, FILTER);
         TopicFilter filter = TopicFilter.parse(values.get(FILTER));
         if (filter == null) {
@@ -213,9 +244,9 @@ public final class StreamOptions {
                 0,
                 values.get(SHARE),
                 filter,
-                values.get(TYPE),
+                values.isSet(TYPE) ? values.get(TYPE) : standard,
                 values.get(START),
-                OptionSettings.read(values),
+                OptionSettings.readDurable(values),
                 false);
     }
 

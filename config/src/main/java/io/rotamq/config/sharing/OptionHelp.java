@@ -83,7 +83,7 @@ public final class OptionHelp {
             schema.put("enum", choices(option));
         }
         // Not "default", which generated clients would send with every PATCH.
-        schema.put("x-pool-default", OptionSettings.json(GroupOptions.POOL, option));
+        schema.put("x-pool-default", OptionSettings.json(GroupOptions.DURABLE, option));
         return schema;
     }
 }

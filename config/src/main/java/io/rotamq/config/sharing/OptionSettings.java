@@ -42,8 +42,7 @@ public final class OptionSettings {
                     GroupOption.MAX_LANE_MESSAGES, List.of(BY_KEY, WITHIN_BACKLOG),
                     GroupOption.HIGH_WATER, List.of(SLOWS, WITHIN_BACKLOG),
                     GroupOption.SLOW_LIMIT, List.of(SLOWS),
-                    GroupOption.RETRY_DELAY, List.of(Caveat.cappedBy("sharing.max-retry-delay")),
-                    GroupOption.UNMATCHED_KEYS, List.of(Caveat.needs("type: key_shared")));
+                    GroupOption.RETRY_DELAY, List.of(Caveat.cappedBy("sharing.max-retry-delay")));
 
     /** The only option that has another key in a rule than as the default of all groups. */
     public static final Setting<StrategyName> DEFAULT_STRATEGY =
@@ -51,6 +50,9 @@ public final class OptionSettings {
 
     private static final List<Setting<?>> BY_INDEX =
             GroupOption.ALL.stream().<Setting<?>>map(OptionSettings::setting).toList();
+
+    private static final List<Setting<?>> DURABLE_BY_INDEX =
+            GroupOption.ALL.stream().<Setting<?>>map(OptionSettings::durableSetting).toList();
 
     static final List<GroupOption<?>> OF_RULES =
             GroupOption.ALL.stream().filter(each -> each.scope() != Scope.DURABLE).toList();
@@ -74,9 +76,23 @@ public final class OptionSettings {
         return options.stream().<Setting<?>>map(OptionSettings::of).toList();
     }
 
+    /** The setting in the entry of a durable group, which may have another default. */
+    @SuppressWarnings("unchecked") // made from that option
+    public static <T> Setting<T> ofDurable(GroupOption<T> option) {
+        return (Setting<T>) DURABLE_BY_INDEX.get(option.index());
+    }
+
+    /** The settings of the options that a subscription stores. */
+    public static List<Setting<?>> ofDurable() {
+        return GroupOption.OF_SUBSCRIPTIONS.stream()
+                .<Setting<?>>map(OptionSettings::ofDurable)
+                .toList();
+    }
+
+    /** The options of a plain group. */
     public static GroupOptions read(Values values) {
         GroupOptions options = GroupOptions.DEFAULTS;
-        for (GroupOption<?> option : GroupOption.ALL) {
+        for (GroupOption<?> option : OF_RULES) {
             options = read(values, option, options);
         }
         return options;
@@ -84,6 +100,27 @@ public final class OptionSettings {
 
     private static <T> GroupOptions read(Values values, GroupOption<T> option, GroupOptions into) {
         return into.with(option, values.get(of(option)));
+    }
+
+    public static GroupOptions readDurable(Values values) {
+        GroupOptions options = durableDefaults(values.isSet(ofDurable(GroupOption.MAX_ATTEMPTS)));
+        for (GroupOption<?> option : GroupOption.OF_SUBSCRIPTIONS) {
+            options = readIfSet(values, option, options);
+        }
+        return options;
+    }
+
+    private static <T> GroupOptions readIfSet(
+            Values values, GroupOption<T> option, GroupOptions into) {
+        Setting<T> setting = ofDurable(option);
+        return values.isSet(setting) ? into.with(option, values.get(setting)) : into;
+    }
+
+    /** A {@code max-attempts} that is written means what it says, so no time is added to it. */
+    public static GroupOptions durableDefaults(boolean attemptsGiven) {
+        return attemptsGiven
+                ? GroupOptions.DURABLE.with(GroupOption.RETRY_FOR, 0L)
+                : GroupOptions.DURABLE;
     }
 
     /** Some of the options in the form of a request. */
@@ -142,6 +179,15 @@ public final class OptionSettings {
         return option.equals(GroupOption.STRATEGY)
                 ? Setting.withFallback(DEFAULT_STRATEGY, option.key(), "")
                 : setting((hasGeneralSetting(option) ? "sharing." : "") + option.key(), option);
+    }
+
+    private static <T> Setting<T> durableSetting(GroupOption<T> option) {
+        Setting<T> plain = of(option);
+        T standard = option.defaults().durable();
+        return standard.equals(option.defaultValue())
+                ? plain
+                : Setting.of(plain.key(), plain.type(), plain.type().show(standard), plain.doc())
+                        .with(caveats(option));
     }
 
     private static <T> Setting<T> setting(String key, GroupOption<T> option) {

@@ -33,20 +33,18 @@ public final class DeadLetterStore {
     /** Letters that waited for the creation and are not written yet; later ones follow them. */
     private final AtomicInteger deferred = new AtomicInteger();
 
-    private volatile long maxBytes;
-
     public DeadLetterStore(Streams streams) {
         this.streams = streams;
     }
 
-    /** Call once streams are open; {@code bytes} bounds the stream that will be created. */
+    /** Call once streams are open; {@code bytes} bounds the letters that await a decision. */
     public void enable(long bytes) {
-        maxBytes = bytes;
+        streams.deadLetterBytes(bytes);
     }
 
     /** The stream's name, even before it exists; empty on a node without storage. */
     public Optional<String> name() {
-        return maxBytes == 0
+        return streams.deadLetterBytes() == 0
                 ? Optional.empty()
                 : Optional.of(
                         streams.catalog()
@@ -57,7 +55,7 @@ public final class DeadLetterStore {
 
     /** Calls {@code done} once on that shard, after the commit. */
     public void append(DeadLetter letter, int shard, Consumer<Outcome> done) {
-        if (maxBytes == 0 || hasBeenHere(letter)) {
+        if (streams.deadLetterBytes() == 0 || hasBeenHere(letter)) {
             done.accept(Outcome.UNMATCHED);
         } else if (deferred.get() == 0 && exists()) {
             write(letter, shard, done);
@@ -115,9 +113,7 @@ public final class DeadLetterStore {
             return;
         }
         try {
-            streams.change(
-                    catalog -> DefaultDeadLetters.addTo(catalog, maxBytes),
-                    Callback.of(_ -> resume(), _ -> resume()));
+            streams.change(DefaultDeadLetters::addTo, Callback.of(_ -> resume(), _ -> resume()));
         } catch (StreamException e) {
             resume();
         }

@@ -36,7 +36,7 @@ public record GroupOption<T>(
         String key,
         Scope scope,
         OptionType<T> type,
-        T defaultValue,
+        Defaults<T> defaults,
         int featureLevel,
         String label,
         String help) {
@@ -51,6 +51,9 @@ public record GroupOption<T>(
         /** Both, but a durable group has it as its type, its stream's key or its state. */
         CONVERTED
     }
+
+    /** What each kind of group has unless it is given another value, however it is made. */
+    public record Defaults<T>(T plain, T durable) {}
 
     private static final List<GroupOption<?>> DECLARED = new ArrayList<>();
     private static final long HOUR = 3_600_000;
@@ -183,6 +186,7 @@ public record GroupOption<T>(
                             """);
     public static final GroupOption<Integer> MAX_ATTEMPTS =
             option("max-attempts", BOTH, new Count(0, 1_000_000), 0)
+                    .ifDurable(10)
                     .declare(
                             "Attempts",
                             """
@@ -191,13 +195,15 @@ public record GroupOption<T>(
                             """);
     public static final GroupOption<Long> RETRY_FOR =
             option("retry-for", DURABLE, new OptionType.MillisOrForever(365 * 24 * HOUR), 0L)
+                    .ifDurable(24 * HOUR)
                     .since(3)
                     .declare(
                             "Retry for",
                             """
                             How long a failing job is retried at least, or `forever`. It is given
-                            up once it has used its `max-attempts` and has been failing for this
-                            long.
+                            up once it has used its `max-attempts`, has been failing for this long,
+                            and another job has succeeded since its previous attempt. A new group
+                            that is given only `max-attempts` has 0.
                             """);
     public static final GroupOption<Long> MAX_RETRY_DELAY =
             option("max-retry-delay", BOTH, new Millis(HOUR), 60_000L)
@@ -219,6 +225,7 @@ public record GroupOption<T>(
                             """);
     public static final GroupOption<OnReject> ON_REJECT =
             option("on-reject", BOTH, new OneOf<>(OnReject.class), OnReject.DISCARD)
+                    .ifDurable(OnReject.REDELIVER)
                     .declare(
                             "On rejection",
                             """
@@ -283,9 +290,14 @@ public record GroupOption<T>(
                             """);
     public static final GroupOption<UnmatchedKeys> UNMATCHED_KEYS =
             option("unmatched-keys", DURABLE, new OneOf<>(UnmatchedKeys.class), UnmatchedKeys.SKIP)
+                    .ifDurable(UnmatchedKeys.HOLD)
                     .declare(
                             "Unmatched keys",
-                            "What happens to a key that no connected worker's filter matches.");
+                            """
+                            What happens to the jobs of a key that no connected worker's filter
+                            matches. `hold`: they wait for such a worker. `skip`: they are dropped
+                            and counted.
+                            """);
     public static final GroupOption<Settle> SETTLE =
             option("settle", DURABLE, new OneOf<>(Settle.class), Settle.PUBACK)
                     .declare(
@@ -316,9 +328,14 @@ public record GroupOption<T>(
     /** Those that a durable subscription stores. */
     public static final List<GroupOption<?>> OF_SUBSCRIPTIONS = in(BOTH, DURABLE);
 
-    private record Draft<T>(String key, Scope scope, OptionType<T> type, T value, int level) {
+    private record Draft<T>(
+            String key, Scope scope, OptionType<T> type, Defaults<T> value, int level) {
         Draft<T> since(int featureLevel) {
             return new Draft<>(key, scope, type, value, featureLevel);
+        }
+
+        Draft<T> ifDurable(T standard) {
+            return new Draft<>(key, scope, type, new Defaults<>(value.plain(), standard), level);
         }
 
         GroupOption<T> declare(String label, String help) {
@@ -331,11 +348,16 @@ public record GroupOption<T>(
     }
 
     private static <T> Draft<T> option(String key, Scope scope, OptionType<T> type, T standard) {
-        return new Draft<>(key, scope, type, standard, 0);
+        return new Draft<>(key, scope, type, new Defaults<>(standard, standard), 0);
     }
 
     private static <T> Draft<OrAuto<T>> auto(String key, OptionType<T> type, T standard) {
         return option(key, PLAIN, new OptionType.Auto<>(type, standard), OrAuto.auto(standard));
+    }
+
+    /** That of a plain group. */
+    public T defaultValue() {
+        return defaults.plain();
     }
 
     public static List<GroupOption<?>> in(Scope... scopes) {

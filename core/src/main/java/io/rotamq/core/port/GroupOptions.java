@@ -2,20 +2,17 @@ package io.rotamq.core.port;
 
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A value for every {@link GroupOption}, for a plain or a durable group. Immutable. */
 public final class GroupOptions {
-    public static final GroupOptions DEFAULTS =
-            new GroupOptions(
-                    GroupOption.ALL.stream().map(GroupOption::defaultValue).toArray(), false);
+    /** Of a plain group. */
+    public static final GroupOptions DEFAULTS = of(GroupOption.Defaults::plain);
 
-    /** What {@code rotamq groups create} gives a group: a job that fails is tried again. */
-    public static final GroupOptions POOL =
-            DEFAULTS.with(GroupOption.MAX_ATTEMPTS, 10)
-                    .with(GroupOption.RETRY_FOR, 24 * 3_600_000L)
-                    .with(GroupOption.ON_REJECT, GroupSettings.OnReject.REDELIVER);
+    /** Of a durable group, however it is made. */
+    public static final GroupOptions DURABLE = of(GroupOption.Defaults::durable);
 
     private final Object[] values;
     private final RetryPolicy retry;
@@ -32,6 +29,11 @@ public final class GroupOptions {
                         get(GroupOption.MAX_ATTEMPTS),
                         get(GroupOption.MAX_RETRY_DELAY),
                         get(GroupOption.DEAD_LETTER_TOPIC).orElse(null));
+    }
+
+    private static GroupOptions of(Function<GroupOption.Defaults<?>, Object> kind) {
+        return new GroupOptions(
+                GroupOption.ALL.stream().map(each -> kind.apply(each.defaults())).toArray(), false);
     }
 
     @SuppressWarnings("unchecked") // with() stores a T for a GroupOption<T>
@@ -72,10 +74,16 @@ public final class GroupOptions {
         return retry;
     }
 
-    /** Whether a durable group gives up a job that has failed so often and for so long. */
-    public boolean givesUp(int failures, long failingMillis) {
+    /**
+     * Whether a durable group gives up a job that has failed so often and for so long. While every
+     * job fails, {@code retry-for} gives up none, which would only break the order of their keys.
+     *
+     * @param othersSucceed whether another job has succeeded since its previous attempt
+     */
+    public boolean givesUp(int failures, long failingMillis, boolean othersSucceed) {
+        long retryFor = get(GroupOption.RETRY_FOR);
         return retry.isExhausted(failures)
-                && Math.max(0, failingMillis) >= get(GroupOption.RETRY_FOR);
+                && (retryFor == 0 || (othersSucceed && failingMillis >= retryFor));
     }
 
     /** Milliseconds until the next attempt after so many rejections or timeouts. */

@@ -24,10 +24,12 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +55,9 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
     private static final int SEVERAL_CHANGES_VERSION = 6;
 
     private static final String BACKLOG = "plain-backlog";
+
+    /** Marks a group or a stream whose {@link FormerDefaults} are what an operator has written. */
+    private static final String MEANT = "as-written";
 
     /** The options that have their own places in the format. */
     private static final List<String> FIXED =
@@ -94,6 +99,7 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
                 .u32(stream.subscriptions().size());
         stream.subscriptions().forEach(each -> put(out, each));
         stream.subscriptions().forEach(each -> putExtensions(out, each));
+        FormerDefaults.idsWith(stream).forEach(id -> text(text(out.u64(id), MEANT), ""));
         for (Map<String, String> fields :
                 List.of(stream.gate().encode(), stream.slots().encode())) {
             fields.forEach((name, value) -> text(text(out.u64(stream.id()), name), value));
@@ -130,7 +136,7 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
 
     /**
      * Options that the first format lacks follow it as identifier, name and value, unless they have
-     * their default. A reader skips those that it does not know.
+     * the default of a plain group. A reader skips those that it does not know.
      */
     private static void putExtensions(Batch out, SubscriptionDefinition subscription) {
         if (subscription.backlog() != SubscriptionDefinition.Backlog.NONE) {
@@ -158,10 +164,15 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
     /** An identifier is that of the stream or of one of its subscriptions. */
     private static StreamDefinition withExtensions(StreamDefinition base, ByteBuffer in) {
         StreamDefinition stream = base;
+        Set<Long> meant = new HashSet<>();
         while (in.hasRemaining()) {
             long id = in.getLong();
             String name = text(in);
             String value = text(in);
+            if (name.equals(MEANT)) {
+                meant.add(id);
+                continue;
+            }
             SubscriptionDefinition subscription = stream.subscription(id).orElse(null);
             if (subscription != null) {
                 stream = stream.with(extended(subscription, name, value));
@@ -171,7 +182,7 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
                 stream = stream.with(stream.slots().decode(name, value));
             }
         }
-        return stream;
+        return FormerDefaults.replace(stream, meant);
     }
 
     private static SubscriptionDefinition extended(

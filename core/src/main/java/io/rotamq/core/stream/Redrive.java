@@ -56,6 +56,11 @@ public final class Redrive implements DeadLetterQueue.Groups {
     }
 
     @Override
+    public long storeBytes() {
+        return streams.deadLetterBytes();
+    }
+
+    @Override
     public Map<String, String> currentNames() {
         return streams.changes().currentNames();
     }

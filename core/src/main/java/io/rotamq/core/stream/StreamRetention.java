@@ -23,6 +23,7 @@ import java.util.function.ToLongFunction;
  */
 final class StreamRetention implements RetentionEnforcer.Readers {
     private static final long PASS_MILLIS = 1_000;
+    private static final Retention UNTIL_DECIDED = new Retention(0, 0, 0, true);
     private static final EventType KEPT_EVICTED = EventType.warning("stream_kept_jobs_removed");
 
     final RetentionEnforcer enforcer = new RetentionEnforcer(this);
@@ -60,13 +61,20 @@ final class StreamRetention implements RetentionEnforcer.Readers {
     /** Begins a pass. */
     void run() {
         nextPass = loop.now() + PASS_MILLIS;
-        Retention limits = definition.get().retention();
         if (!definition.get().key().equals(DefaultDeadLetters.KEY)
-                || limits.equals(Retention.FOREVER)) {
+                || limits().equals(Retention.FOREVER)) {
             enforce();
         } else {
-            deadLetters.beforeRetention(partitions, limits, this::enforce);
+            deadLetters.beforeRetention(partitions, definition.get(), this::enforce);
         }
+    }
+
+    private boolean keepsUndecided() {
+        return DefaultDeadLetters.keepsUndecided(definition.get());
+    }
+
+    private Retention limits() {
+        return keepsUndecided() ? UNTIL_DECIDED : definition.get().retention();
     }
 
     private void enforce() {
@@ -75,7 +83,7 @@ final class StreamRetention implements RetentionEnforcer.Readers {
                 partition.forgetPurged(
                         lowest(each -> each.firstUnfinished(partition), Long.MAX_VALUE));
             }
-            enforcer.enforce(definition.get().retention(), loop.clock());
+            enforcer.enforce(limits(), loop.clock());
         }
     }
 
@@ -86,7 +94,11 @@ final class StreamRetention implements RetentionEnforcer.Readers {
     /** A stream without subscriptions keeps everything for the first one. */
     @Override
     public long acknowledged(Partition partition) {
-        return lowest(each -> each.acknowledged(partition), 0);
+        return keepsUndecided()
+                ? Math.min(
+                        deadLetters.firstUndecided(partition),
+                        lowest(each -> each.acknowledged(partition), Long.MAX_VALUE))
+                : lowest(each -> each.acknowledged(partition), 0);
     }
 
     @Override
@@ -100,7 +112,7 @@ final class StreamRetention implements RetentionEnforcer.Readers {
 
     @Override
     public long keep() {
-        return definition.get().keep();
+        return keepsUndecided() ? DefaultDeadLetters.KEEP_DECIDED : definition.get().keep();
     }
 
     @Override

@@ -62,7 +62,7 @@ public final class StreamSubscribe {
         /** No stream is involved. */
         record Ordinary() implements Admission {}
 
-        /** The client may consume, at QoS 1 at most. */
+        /** The client may consume, at QoS 1. */
         record Durable(boolean exclusive) implements Admission {}
 
         record Refused(ReasonCode code, String reason) implements Admission {}
@@ -171,8 +171,12 @@ public final class StreamSubscribe {
                 checkKey(stream.get());
             }
             if (existing == null) {
-                SubscriptionType type = asked == null ? SubscriptionType.SHARED : asked;
-                checkQos(type, qos);
+                SubscriptionType type =
+                        asked != null
+                                ? asked
+                                : stream.map(StreamDefinition::defaultType)
+                                        .orElse(SubscriptionType.SHARED);
+                checkQos(qos);
                 declare(group, type);
                 if (streams.catalog().serving(group).isEmpty()) {
                     // A cluster adopts it with the commit.
@@ -188,7 +192,7 @@ public final class StreamSubscribe {
                                 + ", not "
                                 + asked.label());
             }
-            checkQos(existing.type(), qos);
+            checkQos(qos);
             checkVersion(existing);
             boolean exclusive = existing.type() == SubscriptionType.EXCLUSIVE;
             return exclusive && hasOtherConsumer(existing)
@@ -218,7 +222,7 @@ public final class StreamSubscribe {
                     ReasonCode.TOPIC_FILTER_INVALID, RunningChanges.redirection(next));
         }
         try {
-            checkQos(next.type(), qos);
+            checkQos(qos);
             checkVersion(next);
             return new Admission.Durable(next.type() == SubscriptionType.EXCLUSIVE);
         } catch (StreamException e) {
@@ -263,7 +267,7 @@ public final class StreamSubscribe {
                         group.filter(),
                         type,
                         start,
-                        GroupOptions.DEFAULTS,
+                        GroupOptions.DURABLE,
                         false);
         EventLoop loop = streams.host().loop(shard);
         streams.change(
@@ -344,10 +348,9 @@ public final class StreamSubscribe {
         }
     }
 
-    private static void checkQos(SubscriptionType type, int qos) throws StreamException {
-        if (type == SubscriptionType.KEY_SHARED && qos == 0) {
-            throw StreamException.invalid(
-                    "key_shared keeps order by acknowledgements: subscribe with QoS 1");
+    private static void checkQos(int qos) throws StreamException {
+        if (qos == 0) {
+            throw StreamException.invalid(GroupBinding.NEEDS_QOS_1);
         }
     }
 

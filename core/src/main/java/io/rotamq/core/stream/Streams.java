@@ -69,6 +69,7 @@ public final class Streams {
 
     private volatile Map<Long, Stream> running = Map.of();
 
+    private volatile long deadLetterBytes;
     private @Nullable GateBudget gateBudget;
     private int nextShard;
 
@@ -91,6 +92,15 @@ public final class Streams {
         copy.catalog = catalog;
         copy.backend = backend == null ? null : new DryRunBackend(copy, this);
         return copy;
+    }
+
+    /** The room for undecided letters in the default store; 0 until that is enabled. */
+    public long deadLetterBytes() {
+        return deadLetterBytes;
+    }
+
+    public void deadLetterBytes(long bytes) {
+        deadLetterBytes = bytes;
     }
 
     public boolean isDryRun() {

@@ -12,6 +12,8 @@ import io.rotamq.core.retry.FailureReason;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
@@ -59,8 +61,34 @@ class DeadLetterStoreTest {
     }
 
     @Test
-    void warnsForDaysBeforeItRemovesAnOldLetterAndCountsTheRemoval() {
+    void keepsALetterUntilSomebodyDecidesOnIt() {
         giveUp(worker(1 << 20));
+
+        passDays(400);
+
+        assertThat(letters().count(StreamWorld.GROUP)).isOne();
+        assertThat(letters().expiring()).isEmpty();
+        assertThat(world.node.dropped(DropReason.RETENTION)).isZero();
+    }
+
+    @Test
+    void warnsForDaysBeforeAnAgeThatAnOperatorHasSetRemovesALetter() {
+        giveUp(worker(1 << 20));
+        world.change(
+                catalog -> {
+                    StreamDefinition store = catalog.get(DefaultDeadLetters.NAME);
+                    return catalog.with(
+                            new StreamDefinition(
+                                    store.id(),
+                                    store.name(),
+                                    store.topics(),
+                                    1,
+                                    store.key(),
+                                    new Retention(14 * DAY, 0, 0, false),
+                                    false,
+                                    List.of()));
+                });
+        world.crash();
 
         passDays(10);
         assertThat(letters().expiring()).isEmpty();
@@ -73,25 +101,6 @@ class DeadLetterStoreTest {
         assertThat(world.node.dropped(DropReason.RETENTION)).isOne();
         assertThat(letters().counts()).isEmpty();
         assertThat(letters().expiring()).isEmpty();
-    }
-
-    @Test
-    void warnsBeforeItsSizeRemovesALetter() {
-        StreamClient worker = worker(16_000);
-        int given = 0;
-        do {
-            giveUp(worker);
-            given++;
-        } while (given < 100 && letters().expiring().isEmpty());
-        assertThat(letters().count(StreamWorld.GROUP)).isEqualTo(given).isGreaterThan(10);
-
-        for (int i = 0; i < given; i++) {
-            giveUp(worker);
-        }
-
-        long kept = letters().count(StreamWorld.GROUP);
-        assertThat(kept).isLessThan(2L * given);
-        assertThat(world.node.dropped(DropReason.RETENTION)).isEqualTo(2L * given - kept);
     }
 
     @Test
@@ -136,7 +145,7 @@ class DeadLetterStoreTest {
     @Test
     void aPlainGroupThatEndsKeepsItsDeadJobUntilTheStreamTakesIt() {
         world.node.deadLetterStore().enable(1 << 20);
-        world.change(catalog -> DefaultDeadLetters.addTo(catalog, 1 << 20));
+        world.change(DefaultDeadLetters::addTo);
         StreamClient worker = world.consumer("w", 10);
         world.publish(1, "k");
         world.logs.values().forEach(log -> log.fail("no space"));
@@ -196,7 +205,7 @@ class DeadLetterStoreTest {
     @Test
     void noSubscriberSeesItsLettersAndItDeclaresNothingElse() {
         world.node.deadLetterStore().enable(1 << 20);
-        world.change(catalog -> DefaultDeadLetters.addTo(catalog, 1 << 20));
+        world.change(DefaultDeadLetters::addTo);
         StreamClient other = world.connect("other", 10, 0);
         other.subscribe("$share/x/y", 1, "start", "mine");
         other.subscribe("$SYS/dead-letters", 1);

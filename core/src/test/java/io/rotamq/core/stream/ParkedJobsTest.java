@@ -250,7 +250,7 @@ class ParkedJobsTest {
         declare(
                 SubscriptionType.KEY_SHARED,
                 UNTIL_ACKNOWLEDGED,
-                GroupOptions.POOL
+                GroupOptions.DURABLE
                         .with(GroupOption.RETRY_DELAY, 30_000L)
                         .with(GroupOption.ON_REJECT, PATIENT.get(GroupOption.ON_REJECT)));
         world.publish(

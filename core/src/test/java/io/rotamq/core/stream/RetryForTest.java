@@ -16,17 +16,24 @@ import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A durable group gives a job up when it has used its attempts and has been failing for a time. */
+/**
+ * A durable group gives a job up when it has used its attempts, and has been failing for a time
+ * while others succeed.
+ */
 @ParameterizedClass(name = "cluster: {0}")
 @ValueSource(booleans = {false, true})
 class RetryForTest {
     private static final long RETRY_FOR = 20_000;
+
+    /** The key whose jobs never fail. */
+    private static final String GOOD = "good";
 
     /** With a back-off of at most two seconds. */
     private static final GroupOptions PATIENT =
@@ -67,7 +74,7 @@ class RetryForTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"SHARED", "KEY_SHARED"})
     void theTimeCountsFromTheFirstFailureThroughCrashesAndElections(SubscriptionType type) {
         world.declare(type, 1, PATIENT);
         world.publish(1, "k");
@@ -90,6 +97,19 @@ class RetryForTest {
         assertGivenUpAt(first + RETRY_FOR);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void noJobIsGivenUpWhileNoneSucceeds(SubscriptionType type) {
+        world.declare(type, 1, PATIENT);
+        failing("w");
+        world.publish(2, "a", "b");
+
+        world.pass(RETRY_FOR + 10_000);
+
+        assertThat(world.deadLetters()).isEmpty();
+        assertThat(world.status().lag()).isEqualTo(4);
+    }
+
     @Test
     void theAttemptsMustBeUsedToo() {
         world.declare(
@@ -99,9 +119,9 @@ class RetryForTest {
         StreamClient worker = failing("w");
         world.publish(1, "k");
 
-        world.pass(10_000);
+        passWhileOthersSucceed(10_000);
 
-        assertThat(worker.seen).hasSize(8);
+        assertThat(worker.payloads()).filteredOn("k:0"::equals).hasSize(8);
         assertThat(world.deadLetters()).hasSize(1);
     }
 
@@ -119,7 +139,7 @@ class RetryForTest {
         assertThat(worker.payloads()).containsOnly("k:0");
 
         world.declare(SubscriptionType.KEY_SHARED, 1, PATIENT);
-        world.pass(2_500);
+        passWhileOthersSucceed(2_500);
 
         assertThat(world.deadLetters()).map(StreamWorld::payload).containsExactly("k:0");
     }
@@ -144,7 +164,7 @@ class RetryForTest {
     @Test
     void timeoutsFollowTheSameRule() {
         world.declare(SubscriptionType.SHARED, 1, PATIENT.with(GroupOption.ACK_TIMEOUT, 200L));
-        StreamClient worker = world.consumer("w", 100);
+        StreamClient worker = world.consumer("w", 100).work(forBadJobs(Answer.NONE));
         world.publish(1, "k");
         world.await(() -> !worker.seen.isEmpty());
 
@@ -178,7 +198,7 @@ class RetryForTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"SHARED", "KEY_SHARED"})
     void aJobThatEndsConnectionsBacksOffToTenMinutes(SubscriptionType type) {
         assumeFalse(world instanceof StreamCluster, "the rule is the same");
         long hour = 3_600_000;
@@ -187,8 +207,9 @@ class RetryForTest {
 
         List<Long> tries = new ArrayList<>();
         while (world.deadLetters().isEmpty() && tries.size() < 100) {
-            StreamClient worker = world.consumer("w", 1);
-            for (int i = 0; i < 700 && worker.seen.isEmpty(); i++) {
+            StreamClient worker = world.consumer("w", 1).work(forBadJobs(Answer.NONE));
+            world.publish(1, GOOD);
+            for (int i = 0; i < 700 && !worker.keys().contains("k"); i++) {
                 world.tick(1_000);
                 world.settle();
             }
@@ -277,14 +298,26 @@ class RetryForTest {
     }
 
     private StreamClient failing(String id) {
-        return world.consumer(id, 1).work(_ -> Answer.REJECT);
+        return world.consumer(id, 1).work(forBadJobs(Answer.REJECT));
+    }
+
+    private static Function<Seen, Answer> forBadJobs(Answer answer) {
+        return job -> job.key().equals(GOOD) ? Answer.ACK : answer;
+    }
+
+    private void passWhileOthersSucceed(long millis) {
+        for (long end = world.now + millis; world.now < end; ) {
+            world.publish(1, GOOD);
+            world.pass(250);
+        }
     }
 
     /** At the first failure from that time on. */
     private void assertGivenUpAt(long time) {
-        world.pass(time - 200 - world.now);
+        world.pass(time - 4_000 - world.now);
+        passWhileOthersSucceed(3_750);
         assertThat(world.deadLetters()).isEmpty();
-        world.pass(3_000);
+        passWhileOthersSucceed(3_000);
         assertThat(world.deadLetters()).hasSize(1);
         assertThat(world.status().lag()).isZero();
     }

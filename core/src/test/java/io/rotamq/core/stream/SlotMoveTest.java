@@ -47,7 +47,7 @@ class SlotMoveTest {
 
     @Test
     void putsDeadLettersAndTheBrokersOwnStreamsWhereEntriesAreWrittenAnyway() {
-        world.change(catalog -> DefaultDeadLetters.addTo(catalog, 1 << 20));
+        world.change(DefaultDeadLetters::addTo);
         create("a", "a/#", 0);
         declare(0);
         create("presence", "$SYS/brokers/#", 0);

@@ -60,7 +60,7 @@ class StoredRetriesTest {
         world.declare(
                 SubscriptionType.SHARED,
                 1,
-                GroupOptions.POOL.with(GroupOption.RETRY_DELAY, 15_000L));
+                GroupOptions.DURABLE.with(GroupOption.RETRY_DELAY, 15_000L));
         long asked = delayFirstJob("retry");
         if (world instanceof StreamCluster cluster) {
             List.of("n2", "n3", "n1")

@@ -172,8 +172,8 @@ class StreamLifecycleTest {
     @Test
     void subscriptionsAndOrdinarySubscribersReadIndependently() {
         world.declare(SubscriptionType.SHARED, 2);
-        StreamClient narrow = world.connect("narrow", 10, 0);
-        narrow.subscribe("$share/billing/orders/k1", 0, "subscription-type", "exclusive");
+        StreamClient narrow = world.connect("narrow", 10, 0).work();
+        narrow.subscribe("$share/billing/orders/k1", 1, "subscription-type", "exclusive");
         StreamClient live = world.connect("live", 10, 0).work();
         live.subscribe("$share/live/orders/#", 1);
         world.publish(100, StreamWorld.keys(5));

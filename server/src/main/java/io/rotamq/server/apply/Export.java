@@ -6,10 +6,8 @@ import io.rotamq.config.parser.YamlText;
 import io.rotamq.config.settings.SecuritySettings.AclRule;
 import io.rotamq.config.settings.StreamOption;
 import io.rotamq.config.settings.StreamOptions;
-import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.change.RetiredStreams;
 import io.rotamq.core.stream.model.Catalog;
-import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
@@ -57,9 +55,7 @@ record Export(BrokerState state, List<AclRule> acl) {
             return false;
         }
         boolean untouched =
-                stream.retention().equals(Retention.FOREVER)
-                        || DefaultDeadLetters.isIt(stream)
-                        || RetiredStreams.isRetired(stream);
+                stream.retention().equals(Retention.FOREVER) || RetiredStreams.isRetired(stream);
         return !StreamFields.isTheBrokers(stream)
                 || !untouched
                 || !stream.subscriptions().isEmpty();
@@ -81,9 +77,8 @@ record Export(BrokerState state, List<AclRule> acl) {
                 withoutDefaults(
                         ofStream,
                         DeclaredGroup.texts(subscription.type(), subscription.options())));
-        if (!own && !stream.key().equals(RoutingKey.BY_CLIENT_ID)) {
-            fields.putIfAbsent(
-                    DeclaredGroup.TYPE, subscription.type().label()); // or it is warned of
+        if (!own && stream.defaultType() != SubscriptionType.SHARED) {
+            fields.putIfAbsent(DeclaredGroup.TYPE, subscription.type().label());
         }
         Map<String, String> admission = state.admission(subscription.group());
         admission.entrySet().removeAll(BrokerState.defaultAdmission().entrySet());

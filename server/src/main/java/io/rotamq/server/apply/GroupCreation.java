@@ -7,7 +7,6 @@ import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.config.settings.StreamOption;
 import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.port.GroupOption;
-import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -18,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,8 @@ record GroupCreation(Plan plan, AdminClient broker, Set<String> named) {
             throws ConfigurationException, AdminClient.Failed {
         DeclaredGroup wanted = declared.value();
         Map<String, String> request = new LinkedHashMap<>(wanted.ofStream());
-        request.putAll(wanted.options());
+        Map<String, String> options = optionsOf(wanted);
+        request.putAll(options);
         if (wanted.stream() != null) {
             request.put("stream", wanted.stream());
         }
@@ -54,7 +55,7 @@ record GroupCreation(Plan plan, AdminClient broker, Set<String> named) {
 
         Map<String, String> shown =
                 new LinkedHashMap<>(Map.of("filter", wanted.group().filter().toString()));
-        shown.putAll(Export.withoutDefaults(wanted.ofStream(), wanted.options()));
+        shown.putAll(Export.withoutDefaults(wanted.ofStream(), options));
         shown.putAll(wanted.ofRule());
         shown.put("stream", stream.name() + (outcome.streamCreated() ? " (new)" : ""));
 
@@ -87,11 +88,16 @@ record GroupCreation(Plan plan, AdminClient broker, Set<String> named) {
                         "create",
                         "group " + wanted.name(),
                         details,
-                        List.of(
-                                AdminRequest.post(
-                                        CREATE, Map.of("defaults", "recommended"), request)),
+                        List.of(AdminRequest.post(CREATE, Map.of(), request)),
                         declared));
         return outcome;
+    }
+
+    private Map<String, String> optionsOf(DeclaredGroup wanted) {
+        return Optional.ofNullable(wanted.stream())
+                .flatMap(plan.catalog()::find)
+                .map(named -> wanted.optionsWith(named.defaultType()))
+                .orElse(wanted.options());
     }
 
     private GroupConversion.Outcome chooseStream(DeclaredGroup wanted, Map<String, String> request)
@@ -120,7 +126,7 @@ record GroupCreation(Plan plan, AdminClient broker, Set<String> named) {
 
     private static GroupConversion conversion(DeclaredGroup wanted, Map<String, String> request)
             throws StreamException {
-        return GroupConversion.ofPool(wanted.group(), GroupSettings.DEFAULTS, request);
+        return GroupConversion.ofNew(wanted.group(), request);
     }
 
     /** Also avoids the streams that a change has yet to delete, and those that the file names. */

@@ -167,6 +167,16 @@ final class GroupPlanner {
         return plan.catalog().find(group.present().stream()).orElseThrow();
     }
 
+    /** A group that has left the stream that the file names has taken its type along. */
+    private Map<String, String> wantedOptions(Existing group) {
+        boolean reads = group.present().stream().equals(group.wanted().stream());
+        return group.wanted()
+                .optionsWith(
+                        reads
+                                ? streamOf(group).defaultType()
+                                : group.present().subscription().type());
+    }
+
     private static Map<String, Object> ofStream(Existing group, StreamDefinition stream) {
         Map<String, Object> fields =
                 new LinkedHashMap<>(Map.of(FILTER, group.group().filter().toString()));
@@ -230,11 +240,17 @@ final class GroupPlanner {
         if (group.present().configured() && !ofGroup.isEmpty()) {
             throw group.declared().error(Plan.configured(subject, ofGroup.keySet()));
         }
+        String type = wantedOptions(group).get(DeclaredGroup.TYPE);
         tryOut(group, ofGate, moves);
         List<String> details = new ArrayList<>(Change.lines(present, ofGroup));
         details.addAll(Change.lines(present, ofGate));
+        if (!ofGate.isEmpty() && group.wanted().ofStream().containsKey(StreamOption.KEY.key())) {
+            plan.catalog()
+                    .find(group.present().reads())
+                    .ifPresent(reads -> StreamFields.confirmKey(reads, ofGate));
+        }
         if (moves) {
-            ofGroup.put(DeclaredGroup.TYPE, group.wanted().options().get(DeclaredGroup.TYPE));
+            ofGroup.put(DeclaredGroup.TYPE, type);
             ofGroup.putAll(plan.state().overridingRule(group.wanted()));
             plan.move(group.group(), group.wanted().group());
         }
@@ -336,7 +352,7 @@ final class GroupPlanner {
         before.put(GroupOption.PAUSED.key(), String.valueOf(subscription.paused()));
         Map<String, String> after = new LinkedHashMap<>(before);
         before.putAll(plan.state().admission(group.group()));
-        after.putAll(group.wanted().options());
+        after.putAll(wantedOptions(group));
         after.putAll(group.wanted().ofRule());
         present.putAll(before);
         return Change.differences(before, after);
@@ -387,8 +403,7 @@ final class GroupPlanner {
         try {
             StreamDefinition stream = streamOf(group);
             SubscriptionDefinition next =
-                    StreamOptions.subscription(
-                            query(group.wanted().group()), group.wanted().options());
+                    StreamOptions.subscription(query(group.wanted().group()), wantedOptions(group));
             Map<String, Object> fields = StreamFields.of(stream);
             Catalog catalog = plan.catalog().merge(StreamOptions.stream(fields, ofGate));
             stream = catalog.get(stream.name());

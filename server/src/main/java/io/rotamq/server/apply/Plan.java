@@ -15,6 +15,7 @@ import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -172,7 +173,11 @@ final class Plan {
         readers(wanted.name())
                 .filter(BrokerState.Group::changing)
                 .forEach(each -> passOn(wanted, each.stream()));
-        AdminRequest patch = AdminRequest.patch(path(wanted.name()), Map.of(), different);
+        Map<String, @Nullable Object> request = new LinkedHashMap<>(different);
+        if (wanted.gate().isOn()) {
+            StreamFields.confirmKey(present, request);
+        }
+        AdminRequest patch = AdminRequest.patch(path(wanted.name()), Map.of(), request);
         Change change =
                 new Change(
                         "change",

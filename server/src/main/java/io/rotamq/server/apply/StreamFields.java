@@ -2,6 +2,7 @@ package io.rotamq.server.apply;
 
 import io.rotamq.config.settings.StreamOption;
 import io.rotamq.config.settings.StreamOptions;
+import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.change.RetiredStreams;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.DelayedStream;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The options of a stream under their dotted keys, for comparing and writing them. */
 final class StreamFields {
@@ -36,7 +38,9 @@ final class StreamFields {
         Map<String, Object> needed = new HashMap<>();
         for (StreamOption<?> option : StreamOption.ALL) {
             boolean enablesOthers = option.needs() == null && StreamOption.OF_GATE.contains(option);
-            if ((option.isRequired() || enablesOthers) && fields.containsKey(option.key())) {
+            boolean ofGate = option.equals(StreamOption.KEY) && stream.gate().isOn();
+            if ((option.isRequired() || enablesOthers || ofGate)
+                    && fields.containsKey(option.key())) {
                 needed.put(option.key(), fields.get(option.key()));
             }
         }
@@ -47,6 +51,13 @@ final class StreamFields {
             return fields;
         } catch (StreamException e) {
             throw new IllegalStateException("these fields are from a valid stream", e);
+        }
+    }
+
+    /** The broker gives a stream with the default key a gate only if the patch names that key. */
+    static void confirmKey(StreamDefinition present, Map<String, @Nullable Object> patch) {
+        if (!present.gate().isOn() && present.key().equals(RoutingKey.BY_CLIENT_ID)) {
+            patch.put(StreamOption.KEY.key(), StreamOptions.describe(present.key()));
         }
     }
 

@@ -47,10 +47,7 @@ final class DryRun {
         try {
             switch (route) {
                 case "POST /api/v1/streams" -> streams.create(map(body));
-                case "POST /api/v1/groups" ->
-                        groups.create(
-                                ApiJson.flat(body, false),
-                                query.path("defaults").asString("").equals("recommended"));
+                case "POST /api/v1/groups" -> groups.create(ApiJson.flat(body, false));
                 case "PATCH /api/v1/group" -> groups.set(group(query), ApiJson.flat(body, true));
                 case "DELETE /api/v1/group" -> groups.discard(group(query));
                 default -> {

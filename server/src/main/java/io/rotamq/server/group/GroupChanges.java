@@ -50,11 +50,8 @@ public record GroupChanges(GroupDirectory groups) {
 
     /**
      * Creates the durable group that {@code share} and {@code filter} name, with all its options.
-     *
-     * @param recommended whether {@code retry-for} has its default for pools
      */
-    public Pools.Creation create(Map<String, String> named, boolean recommended)
-            throws ApiException, IOException {
+    public Pools.Creation create(Map<String, String> named) throws ApiException, IOException {
         Map<String, String> options = new LinkedHashMap<>(named);
         String share = options.remove("share");
         String filter = options.remove("filter");
@@ -68,9 +65,6 @@ public record GroupChanges(GroupDirectory groups) {
         options.keySet().removeAll(ofRule.keySet());
         if (!ofRule.isEmpty()) {
             ruleFor(name, ofRule);
-        }
-        if (!recommended && !groups.durable().containsKey(name)) {
-            options.putIfAbsent(GroupOption.RETRY_FOR.key(), "0s");
         }
         Pools.Creation pool;
         try {

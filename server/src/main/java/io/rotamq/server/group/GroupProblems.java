@@ -215,8 +215,15 @@ final class GroupProblems {
         return this;
     }
 
-    GroupProblems expiringDeadLetters(boolean expiring) {
-        if (expiring) {
+    /** Only a stream with limits removes letters; the default store refuses new ones instead. */
+    GroupProblems deadLettersNearLimit(boolean near, GroupDirectory groups) {
+        if (near && !hasLimitedDeadLetters(groups)) {
+            add(
+                    "dead_letters_full",
+                    "The store of dead letters is full or nearly so. While it is full, a job that"
+                            + " is given up stays in its group, and holds up its key",
+                    "Redrive or discard the oldest with rotamq groups dead-letters " + argument);
+        } else if (near) {
             add(
                     "dead_letters_expiring",
                     "The oldest dead letters are near their stream's limit of age or size, and will"
@@ -226,6 +233,16 @@ final class GroupProblems {
                             + ", or raise the limit with rotamq streams update");
         }
         return this;
+    }
+
+    private boolean hasLimitedDeadLetters(GroupDirectory groups) {
+        return Optional.ofNullable(
+                        groups.streams().deadLetters().streamOf(group.name().subscription()))
+                .flatMap(groups.streams().streams().catalog()::find)
+                .filter(
+                        stream ->
+                                stream.retention().maxAge() > 0 || stream.retention().limitsSize())
+                .isPresent();
     }
 
     /**

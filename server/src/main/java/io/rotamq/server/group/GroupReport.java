@@ -182,8 +182,8 @@ final class GroupReport {
                         .progress(connected)
                         .moving(groups.streams().importProgress(group.name().subscription()))
                         .disk(merger.diskUsed(group.name()))
-                        .expiringDeadLetters(
-                                deadLetters.expiring().contains(group.name().toString()))
+                        .deadLettersNearLimit(
+                                deadLetters.expiring().contains(group.name().toString()), groups)
                         .deadLetters(waiting, view.path("refused").asLong(0), groups)
                         .list();
         return view.set("problems", ApiJson.MAPPER.valueToTree(problems));

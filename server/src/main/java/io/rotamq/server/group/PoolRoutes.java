@@ -56,10 +56,7 @@ public final class PoolRoutes implements ApiModule {
 
     private Map<String, Object> create(ApiRequest request) throws ApiException, IOException {
         Map<String, String> options = request.fields(FIELDS);
-        // Programs that predate retry-for count on ten attempts being the end.
-        boolean recommended =
-                request.choice("defaults", "basic", "recommended").equals("recommended");
-        Pools.Creation pool = new GroupChanges(groups).create(options, recommended);
+        Pools.Creation pool = new GroupChanges(groups).create(options);
         GroupName name = GroupName.of(pool.subscription().group());
         Map<String, Object> view = new LinkedHashMap<>();
         view.put("created", pool.created());

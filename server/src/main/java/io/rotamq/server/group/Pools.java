@@ -3,12 +3,9 @@ package io.rotamq.server.group;
 import io.rotamq.api.BlockingCall;
 import io.rotamq.config.settings.StreamOption;
 import io.rotamq.config.settings.StreamOptions;
-import io.rotamq.config.sharing.OptionSettings;
-import io.rotamq.core.port.GroupOption;
-import io.rotamq.core.port.GroupOptions;
-import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -25,7 +22,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,33 +78,10 @@ public record Pools(Streams streams, StreamService service) {
         boolean plain =
                 streams.host().routes().group(String.valueOf(group.shareName()), group.filter())
                         != null;
-        GroupOptions inherited =
-                plain ? streams.host().routes().settingsOf(group).options() : GroupOptions.DEFAULTS;
-        // A rule that writes a default, such as max-attempts: 0, means it too.
-        Predicate<GroupOption<?>> given =
-                option ->
-                        !inherited.isDefault(option)
-                                || (plain && streams.host().routes().rulesOf(group).names(option));
-        Map<String, Object> request = new LinkedHashMap<>();
-        for (GroupOption<?> option : GroupOption.OF_SUBSCRIPTIONS) {
-            if (!given.test(option)) {
-                request.put(option.key(), OptionSettings.json(GroupOptions.POOL, option));
-            }
-        }
-        // An explicit max-attempts keeps its meaning.
-        if (stated.containsKey(GroupOption.MAX_ATTEMPTS.key())
-                || given.test(GroupOption.MAX_ATTEMPTS)) {
-            request.remove(GroupOption.RETRY_FOR.key());
-        }
-
-        request.putAll(stated);
         GroupConversion.Outcome made =
                 plain
-                        ? service.makeDurable(
-                                group,
-                                GroupConversion.ofPool(
-                                        group, streams.host().routes().settingsOf(group), request))
-                        : subscribe(group, request);
+                        ? service.makeDurable(group, stated)
+                        : subscribe(group, new LinkedHashMap<>(stated));
         List<String> warnings = new ArrayList<>(made.warnings());
         warnings.addAll(DuplicateShareNames.ofCreated(group, streams.catalog()));
         warnings.addAll(warnings(made.stream(), group));
@@ -122,7 +95,7 @@ public record Pools(Streams streams, StreamService service) {
     private GroupConversion.Outcome subscribe(SubscriptionFilter group, Map<String, Object> request)
             throws StreamException {
         Object start = request.remove(START);
-        GroupConversion conversion = GroupConversion.ofPool(group, GroupSettings.DEFAULTS, request);
+        GroupConversion conversion = GroupConversion.ofNew(group, request);
         GroupConversion.Outcome plan = conversion.plan(streams.catalog());
         Streams.Change change =
                 current -> current.with(startingAt(start, conversion.plan(current)));
@@ -136,7 +109,7 @@ public record Pools(Streams streams, StreamService service) {
                 stream.subscription(group).orElseThrow(),
                 plan.streamCreated(),
                 false,
-                stream.retention().equals(Retention.FOREVER)
+                stream.retention().equals(Retention.FOREVER) && !DefaultDeadLetters.isIt(stream)
                         ? List.of(
                                 "stream %1$s also keeps finished jobs, until the disk is full; to remove them: rotamq streams update %1$s --until-acknowledged"
                                         .formatted(stream.name()))

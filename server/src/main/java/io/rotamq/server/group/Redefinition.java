@@ -179,9 +179,6 @@ final class Redefinition {
                     "the backlog of %s is still moving into its stream; try again after that"
                             .formatted(group.group()));
         }
-        if (wanted.type() != group.type()) {
-            service.checkMembers(group.group(), wanted.type());
-        }
         Catalog planned =
                 streams.changes()
                         .plan(

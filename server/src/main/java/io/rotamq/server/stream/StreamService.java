@@ -9,6 +9,7 @@ import io.rotamq.config.settings.StreamSettings;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.Streams;
@@ -26,9 +27,7 @@ import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.server.stream.conversion.GroupConversion;
 import io.rotamq.server.stream.conversion.SubscriptionPatch;
 import java.time.Duration;
@@ -112,16 +111,13 @@ public final class StreamService {
      */
     public GroupConversion.Outcome makeDurable(SubscriptionFilter group, Map<?, ?> request)
             throws StreamException {
-        return makeDurable(
-                group,
-                new GroupConversion(group, streams.host().routes().settingsOf(group), request));
-    }
-
-    public GroupConversion.Outcome makeDurable(SubscriptionFilter group, GroupConversion conversion)
-            throws StreamException {
+        GroupConversion conversion =
+                GroupConversion.ofPlain(group, streams.host().routes(), request);
         Catalog before = streams.catalog();
         GroupConversion.Outcome plan = conversion.plan(before);
-        checkMembers(group, plan.subscription().type());
+        if (before.serving(group).isEmpty()) {
+            checkMembers(group);
+        }
         if (conversion.isDryRun()) {
             before.with(plan.stream()).resolve(before, () -> 0);
             return plan;
@@ -217,6 +213,7 @@ public final class StreamService {
                     if (!next.name().equals(name)) {
                         throw StreamException.invalid("name: a stream cannot be renamed");
                     }
+                    checkKeyOfGate(named(current, name), next, own.containsKey("key"));
                     if (own.containsKey("slots")) {
                         checkSlots(next);
                     }
@@ -227,6 +224,19 @@ public final class StreamService {
                 });
         log(LOG).info("Updated stream {}", name);
         return status(name);
+    }
+
+    /** The definition does not tell whether anybody has chosen the default key. */
+    private static void checkKeyOfGate(
+            StreamDefinition old, StreamDefinition next, boolean keyGiven) throws StreamException {
+        if (next.gate().isOn()
+                && !old.gate().isOn()
+                && !keyGiven
+                && old.key().equals(RoutingKey.BY_CLIENT_ID)) {
+            throw StreamException.invalid(
+                    "deduplicate and sequence count per key, and that of stream %s is the publisher's client identifier; first give its group a key with rotamq groups set NAME --key KEY, or add --key client-id if every publisher keeps its identifier"
+                            .formatted(old.name()));
+        }
     }
 
     /** A file may name slots, so that it also serves the cluster that its broker becomes. */
@@ -310,11 +320,13 @@ public final class StreamService {
 
     /** Creates a subscription; its filter may be left out if the stream has only one. */
     public SubscriptionStatus subscribe(String name, Map<?, ?> request) throws StreamException {
-        List<TopicFilter> topics = definition(name).topics();
-        SubscriptionDefinition added =
-                StreamOptions.subscription(
-                        topics.size() == 1 ? Map.of("filter", topics.getFirst()) : Map.of(),
-                        request);
+        StreamDefinition stream = definition(name);
+        Map<String, Object> implied = new LinkedHashMap<>();
+        implied.put("type", stream.defaultType().label());
+        if (stream.topics().size() == 1) {
+            implied.put("filter", stream.topics().getFirst());
+        }
+        SubscriptionDefinition added = StreamOptions.subscription(implied, request);
         change(
                 current -> {
                     if (named(current, name).subscription(added.group()).isPresent()) {
@@ -338,9 +350,6 @@ public final class StreamService {
                     StreamDefinition stream = named(current, name);
                     SubscriptionDefinition old = subscription(current, name, group);
                     SubscriptionDefinition next = SubscriptionPatch.apply(old, stream, request);
-                    if (next.type() != old.type()) {
-                        checkMembers(group, next.type());
-                    }
                     return current.with(stream.with(next));
                 });
         return status(name, group);
@@ -393,18 +402,14 @@ public final class StreamService {
         return BlockingCall.of(then -> streams.read(known, partition, from, max, then));
     }
 
-    /** Such a member would work without order now, and be refused when it next subscribes. */
-    public void checkMembers(SubscriptionFilter name, SubscriptionType type)
-            throws StreamException {
+    /** A member at QoS 0 would lose its subscription, and be refused when it subscribes again. */
+    private void checkMembers(SubscriptionFilter name) throws StreamException {
         Group group = streams.host().routes().group(name);
-        Roster roster =
-                group == null || type != SubscriptionType.KEY_SHARED
-                        ? Roster.EMPTY
-                        : group.roster();
+        Roster roster = group == null ? Roster.EMPTY : group.roster();
         for (int i = 0; i < roster.size(); i++) {
             if (roster.member(i).grant().qos() == 0) {
                 throw StreamException.conflict(
-                        "type: key_shared keeps order by acknowledgements, but %s has subscribed with QoS 0"
+                        "a durable group needs acknowledgements, but %s has subscribed with QoS 0; let it subscribe with QoS 1, or unsubscribe"
                                 .formatted(roster.member(i).recipient().clientId()));
             }
         }

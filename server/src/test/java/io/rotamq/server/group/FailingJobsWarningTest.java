@@ -52,7 +52,7 @@ class FailingJobsWarningTest {
                                 NAME.subscription().filter(),
                                 SubscriptionType.KEY_SHARED,
                                 Position.EARLIEST,
-                                GroupOptions.POOL,
+                                GroupOptions.DURABLE,
                                 false),
                         List.of("worker"),
                         Stream.of(byPartition)

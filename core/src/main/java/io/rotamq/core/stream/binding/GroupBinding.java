@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * the stream's shard, but for the calls of {@link GroupSource}.
  */
 public final class GroupBinding implements GroupSource, ConsumerGroup {
+    public static final String NEEDS_QOS_1 =
+            "a durable group needs an acknowledgement of each job: subscribe with QoS 1";
+
     /**
      * How long deliveries from before the binding can hold the subscription up while no member
      * completes one.
@@ -144,7 +147,13 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
             if (which.test(member)) {
                 Session session = (Session) member.recipient();
                 host.loop(session.shard())
-                        .execute(() -> session.sourceDeliveries().expel(group, reason));
+                        .execute(
+                                () -> {
+                                    // It may have subscribed again meanwhile.
+                                    if (which.test(member)) {
+                                        session.sourceDeliveries().expel(group, reason);
+                                    }
+                                });
             }
         }
     }
@@ -164,7 +173,11 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
         if (changed.get() && changed.getAndSet(false)) {
             group = host.routes().group(filter);
             Map<Member, MemberConsumer> next = new LinkedHashMap<>();
-            for (Member member : connectedMembers(host, filter)) {
+            List<Member> members = connectedMembers(host, filter);
+            if (members.stream().anyMatch(GroupBinding::hasQos0)) {
+                expel(host, filter, GroupBinding::hasQos0, NEEDS_QOS_1);
+            }
+            for (Member member : members.stream().filter(each -> !hasQos0(each)).toList()) {
                 MemberConsumer known = connected.get(member);
                 next.put(
                         member,
@@ -186,6 +199,11 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
                             .toList();
         }
         return consumers;
+    }
+
+    /** Such a member has subscribed before the group was durable, and could finish no job. */
+    private static boolean hasQos0(Member member) {
+        return member.grant().qos() == 0;
     }
 
     @Override

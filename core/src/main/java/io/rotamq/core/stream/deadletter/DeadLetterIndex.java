@@ -104,6 +104,12 @@ public final class DeadLetterIndex {
                 || groups.values().stream().anyMatch(each -> each.contains(offset));
     }
 
+    long firstUndecided() {
+        return groups.values().stream()
+                .mapToLong(each -> each.ceiling(0, scanned))
+                .reduce(scanned, Math::min);
+    }
+
     /** Removes the purged letters; the result is their number by group. */
     Map<String, Long> removeAll(PurgedRecords purged) {
         Map<String, Long> removed = new TreeMap<>();

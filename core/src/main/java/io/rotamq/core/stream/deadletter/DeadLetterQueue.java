@@ -7,7 +7,8 @@ import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.stream.deadletter.Findings.Decision;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
-import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.purge.Purges;
@@ -41,6 +42,7 @@ public final class DeadLetterQueue {
     private final Groups groups;
     private final RetentionWarning warning;
     private final DiscardedLetters discarded;
+    private final RefusingFilter refusing;
 
     /** By group, the offset before which an earlier release has redriven every letter. */
     private final Map<String, Long> redrivenBefore = new HashMap<>();
@@ -64,6 +66,9 @@ public final class DeadLetterQueue {
         /** Whether another stream keeps the letters on this topic, which this one captures too. */
         boolean areKeptElsewhere(String stream, TopicName topic);
 
+        /** The room for undecided letters in the default store; 0 if it is not known yet. */
+        long storeBytes();
+
         /** Gives the original to its group alone; the callback runs on this shard. */
         void sendBack(StoredDeadLetter letter, String id, Callback<Boolean> then);
     }
@@ -75,15 +80,43 @@ public final class DeadLetterQueue {
         this.loop = loop;
         this.groups = groups;
         this.warning = new RetentionWarning(stream, partition, loop);
+        this.refusing = new RefusingFilter(partition);
         this.discarded = new DiscardedLetters(partition, purges);
     }
 
     /** Call before retention is enforced, so that it removes no letter unseen or unannounced. */
-    public void beforeRetention(Retention retention, Callback<Boolean> then) {
+    public void beforeRetention(StreamDefinition definition, Callback<Boolean> then) {
+        long room = DefaultDeadLetters.keepsUndecided(definition) ? groups.storeBytes() : 0;
         handle(
                 DeadLetterRequest.COUNT,
                 loop.now(),
-                then.after(_ -> warning.check(retention, index, then)));
+                then.after(
+                        _ -> {
+                            if (room > 0) {
+                                checkRoom(room, then);
+                            } else {
+                                refusing.refuse(false);
+                                warning.checkLimits(definition.retention(), index, then);
+                            }
+                        }));
+    }
+
+    /** A log shrinks only at its start, so all that follows the oldest undecided letter counts. */
+    private void checkRoom(long room, Callback<Boolean> then) {
+        partition.recordAt(
+                firstUndecided(),
+                then.after(
+                        oldest -> {
+                            long end = partition.endPosition();
+                            long used = end - oldest.map(StreamRecord::position).orElse(end);
+                            refusing.refuse(used >= room);
+                            warning.checkRoom(room, index, then);
+                        }));
+    }
+
+    /** Every letter before this offset has been redriven or discarded. */
+    long firstUndecided() {
+        return Math.max(partition.start(), loaded ? index.firstUndecided() : 0);
     }
 
     /**

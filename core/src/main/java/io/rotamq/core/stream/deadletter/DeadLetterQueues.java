@@ -4,7 +4,7 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.stream.log.OperationQueue;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
-import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.purge.Purges;
 import java.util.HashMap;
@@ -58,7 +58,7 @@ public final class DeadLetterQueues {
 
     /** Lets the queues look at what retention is about to remove, unless they are doing so. */
     public void beforeRetention(
-            Supplier<List<Partition>> partitions, Retention limits, Runnable then) {
+            Supplier<List<Partition>> partitions, StreamDefinition definition, Runnable then) {
         if (checking) {
             return;
         }
@@ -72,9 +72,14 @@ public final class DeadLetterQueues {
                 done ->
                         Callback.all(
                                 partitions.get(),
-                                (each, one) -> of(each).beforeRetention(limits, one),
+                                (each, one) -> of(each).beforeRetention(definition, one),
                                 done),
                 Callback.of(_ -> checked.run(), _ -> checked.run()));
+    }
+
+    /** Every letter before this offset has been redriven or discarded. */
+    public long firstUndecided(Partition partition) {
+        return of(partition).firstUndecided();
     }
 
     private DeadLetterQueue of(Partition partition) {

@@ -9,13 +9,14 @@ import io.rotamq.core.stream.model.Retention;
 import java.util.List;
 
 /**
- * Finds the groups whose dead letters are near a retention limit of their partition, and logs each
- * when it gets there. Owned by the stream's shard.
+ * Finds the groups whose dead letters are near a retention limit of their partition, or are about
+ * to fill the default store, and logs each when it gets there. Owned by the stream's shard.
  */
 final class RetentionWarning {
     private static final EventType EXPIRING = EventType.warning("dead_letters_expiring");
+    private static final EventType FULL = EventType.warning("dead_letters_full");
 
-    /** The share of a limit from which a letter is near it: 3.5 days before the end of 14. */
+    /** The share of a limit from which a letter is near it. */
     private static final double NEAR = 0.75;
 
     private final String stream;
@@ -29,12 +30,30 @@ final class RetentionWarning {
         this.loop = loop;
     }
 
-    /** As of the latest {@link #check}, of those that still have letters. */
+    /** As of the latest check, of those that still have letters. */
     List<String> groups(DeadLetterIndex index) {
         return groups.stream().filter(index.counts()::containsKey).toList();
     }
 
-    void check(Retention retention, DeadLetterIndex index, Callback<Boolean> then) {
+    void checkLimits(Retention retention, DeadLetterIndex index, Callback<Boolean> then) {
+        String text =
+                "the retention of stream %s will soon remove dead letters that await a decision";
+        check(retention, index, EXPIRING, text.formatted(stream), then);
+    }
+
+    void checkRoom(long bytes, DeadLetterIndex index, Callback<Boolean> then) {
+        String text =
+                "stream %s is nearly full, and then jobs that are given up stay in their groups;"
+                        + " redrive or discard the oldest dead letters";
+        check(new Retention(0, bytes, 0, false), index, FULL, text.formatted(stream), then);
+    }
+
+    private void check(
+            Retention retention,
+            DeadLetterIndex index,
+            EventType event,
+            String text,
+            Callback<Boolean> then) {
         if (index.counts().isEmpty()) {
             groups = List.of();
             then.done(true);
@@ -47,7 +66,7 @@ final class RetentionWarning {
                 record -> record.time() >= time && record.position() >= position,
                 then.after(
                         safe -> {
-                            update(index.groupsBefore(Math.max(safe, offset)));
+                            update(index.groupsBefore(Math.max(safe, offset)), event, text);
                             then.done(true);
                         }));
     }
@@ -56,16 +75,10 @@ final class RetentionWarning {
         return limit == 0 ? Long.MIN_VALUE : end - (long) (limit * NEAR);
     }
 
-    private void update(List<String> now) {
+    private void update(List<String> now, EventType event, String text) {
         for (String group : now) {
             if (!groups.contains(group)) {
-                loop.meter()
-                        .event(
-                                EXPIRING,
-                                LogSubject.of("group", group),
-                                "the retention of stream "
-                                        + stream
-                                        + " will soon remove dead letters that await a decision");
+                loop.meter().event(event, LogSubject.of("group", group), text);
             }
         }
         groups = now;

@@ -95,7 +95,7 @@ final class HandedOverJobs {
     }
 
     private void acknowledged(PartitionDispatcher dispatcher, AttemptResult ended) {
-        context.count(SubscriptionCounter.ACKNOWLEDGED);
+        context.succeeded();
         boolean byKey = context.definition().type() == SubscriptionType.KEY_SHARED;
         dispatcher.reader.progress.done(
                 ended.attempt().offset(), byKey ? ended.key() : "", ended.checkpointName());
@@ -132,12 +132,13 @@ final class HandedOverJobs {
         Cursor.Attempts attempts = dispatcher.reader.cursor.endAttempt(offset, true);
         FailedAttempt last = deliveries.attempt(ended.worker(), attempts, reason, ended.result());
         int failures = attempts.failures();
-        if (dead || deliveries.givesUp(dispatcher.reader, offset, failures)) {
+        // The attempt began before any success that this leader knows of.
+        if (dead || deliveries.givesUp(dispatcher.reader, offset, failures, 0)) {
             Failure failure = new Failure(failures, reason, ended.worker(), true, last.error());
             deadLetters.giveUp(dispatcher, offset, failure, last, () -> finish(dispatcher, ended));
             return;
         }
-        FailureRun run = dispatcher.reader.failing.add(offset, last, failures);
+        FailureRun run = dispatcher.reader.failing.add(offset, last, failures, last.time());
         long delay = ended.result().delay();
         release(
                 dispatcher,

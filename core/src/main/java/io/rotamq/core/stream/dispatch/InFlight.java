@@ -62,6 +62,7 @@ final class InFlight {
             @Nullable KeyQueue key) {
         RecordDelivery delivery =
                 new RecordDelivery(this, dispatcher, offset, consumer, key, context.now);
+        delivery.lastSuccess = context.lastSuccess;
         delivery.previous = newest;
         if (newest == null) {
             oldest = delivery;
@@ -117,7 +118,7 @@ final class InFlight {
     }
 
     private void acknowledged(RecordDelivery delivery) {
-        context.count(SubscriptionCounter.ACKNOWLEDGED);
+        context.succeeded();
         delivery.consumer.failing = false;
         delivery.dispatcher.reader.progress.done(
                 delivery.offset,
@@ -256,11 +257,13 @@ final class InFlight {
         FailedAttempt attempt = attempt(delivery, attempts, reason, result);
         int failures = attempts.failures();
         if (result.kind() == JobResult.Kind.DEAD
-                || givesUp(dispatcher.reader, delivery.offset, failures)) {
+                || givesUp(dispatcher.reader, delivery.offset, failures, delivery.lastSuccess)) {
             giveUp(delivery, attempts, attempt);
             return;
         }
-        FailureRun run = dispatcher.reader.failing.add(delivery.offset, attempt, failures);
+        FailureRun run =
+                dispatcher.reader.failing.add(
+                        delivery.offset, attempt, failures, delivery.lastSuccess);
         if (failures >= NOTABLE_FAILURES) {
             context.loop
                     .meter()
@@ -309,8 +312,12 @@ final class InFlight {
                 attempts.deliveries(), context.loop.clock().wallMillis(), worker, reason, error);
     }
 
-    /** Whether the job is given up if it has failed so often by now. */
-    boolean givesUp(PartitionReader reader, long offset, int failures) {
+    /**
+     * Whether the job is given up if it has failed so often by now.
+     *
+     * @param lastSuccess that of the group when the attempt began
+     */
+    boolean givesUp(PartitionReader reader, long offset, int failures, long lastSuccess) {
         FailureRun run = reader.failing.run(offset);
         Clock clock = context.loop.clock();
         // Setting the clock forward gives no job up.
@@ -318,7 +325,7 @@ final class InFlight {
                 run.failures() == 0
                         ? 0
                         : clock.wallMillis() - run.since() - clock.skippedSince(run.since());
-        return context.options().givesUp(failures, millis);
+        return context.options().givesUp(failures, millis, lastSuccess > run.lastTry());
     }
 
     /** Which jobs may run beside this one. */
@@ -329,7 +336,8 @@ final class InFlight {
         int failures = reader.cursor.attempts(offset).failures();
         Suspicion byAttempts =
                 Suspicion.of(true, failures, context.options().retry().maximumAttempts());
-        return byAttempts == Suspicion.LAST_ATTEMPT && !givesUp(reader, offset, failures + 1)
+        return byAttempts == Suspicion.LAST_ATTEMPT
+                        && !givesUp(reader, offset, failures + 1, context.lastSuccess)
                 ? Suspicion.SUSPECT
                 : byAttempts;
     }

@@ -17,6 +17,9 @@ final class RecordDelivery implements JobListener {
 
     final long sentAt;
 
+    /** That of its group when it was sent: a success during the attempt says nothing about it. */
+    long lastSuccess;
+
     /** The seconds that its message had left when it was sent; negative if it does not expire. */
     long expiry = -1;
 

@@ -42,8 +42,9 @@ final class StoredRetries {
     record Job(long due, long offset, long since, Cursor.Attempts attempts, FailureRun run) {
         Log.Row row(long subscription) {
             ByteBuffer value =
-                    ByteBuffer.allocate(2 * Long.BYTES + FailureRun.BYTES).putLong(since);
-            run.writeTo(value.putInt(attempts.deliveries()).putInt(attempts.failures()));
+                    ByteBuffer.allocate(3 * Long.BYTES + FailureRun.BYTES).putLong(since);
+            run.writeTo(value.putInt(attempts.deliveries()).putInt(attempts.failures()))
+                    .putLong(run.lastTry());
             return new Log.Row(key(subscription, due, offset), value.array());
         }
 
@@ -55,7 +56,8 @@ final class StoredRetries {
             FailureRun run =
                     hasRun(row)
                             ? FailureRun.readFrom(value)
-                            : new FailureRun(since, attempts.failures(), 0);
+                                    .triedAt(value.hasRemaining() ? value.getLong() : since)
+                            : new FailureRun(since, attempts.failures(), 0, since);
             return new Job(key.getLong(), key.getLong(), since, attempts, run);
         }
 

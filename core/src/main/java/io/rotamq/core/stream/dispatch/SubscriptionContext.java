@@ -54,6 +54,9 @@ final class SubscriptionContext implements FailingJobs.Host {
     /** Numbers the deliveries. */
     long deliveries;
 
+    /** The wall time at which a job of these partitions was last done; 0 if none was. */
+    long lastSuccess;
+
     final ActivitySampler sampler = new ActivitySampler();
 
     /** The deliveries that were running when a replay began; their keys wait for them. */
@@ -172,6 +175,12 @@ final class SubscriptionContext implements FailingJobs.Host {
         } else {
             counts[counter.ordinal()]++;
         }
+    }
+
+    /** A worker has reported a job as done. */
+    void succeeded() {
+        count(SubscriptionCounter.ACKNOWLEDGED);
+        lastSuccess = loop.clock().wallMillis();
     }
 
     /** Cancels a count by omitting the next one, since a counter must not fall. */

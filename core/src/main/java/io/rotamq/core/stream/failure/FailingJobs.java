@@ -167,9 +167,10 @@ public final class FailingJobs {
      * Notes a failed attempt.
      *
      * @param failures those that count towards {@code max-attempts}, this one included
+     * @param triedAt see {@link FailureRun#lastTry}
      */
-    public FailureRun add(long offset, FailedAttempt attempt, int failures) {
-        FailureRun run = run(offset).plus(attempt);
+    public FailureRun add(long offset, FailedAttempt attempt, int failures, long triedAt) {
+        FailureRun run = run(offset).plus(attempt, triedAt);
         runs.put(offset, run);
         update(offset, new FailureSummary(run, 0, attempt.number(), failures));
         if (!writer.isBacklogged()) {

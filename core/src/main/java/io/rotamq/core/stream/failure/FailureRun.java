@@ -10,24 +10,34 @@ import java.nio.ByteBuffer;
  *
  * @param since the time of the first, in milliseconds since 1970
  * @param losses how many of the latest in a row were lost connections
+ * @param lastTry a time after which the success of another job follows this one's latest attempt.
+ *     Only a delay stores it
  */
-public record FailureRun(long since, int failures, int losses) {
-    public static final FailureRun NONE = new FailureRun(0, 0, 0);
+public record FailureRun(long since, int failures, int losses, long lastTry) {
+    /** No success follows an attempt whose time is not known. */
+    public static final long UNKNOWN = Long.MAX_VALUE;
+
+    public static final FailureRun NONE = new FailureRun(0, 0, 0, UNKNOWN);
 
     public static final int BYTES = Long.BYTES + 2 * Integer.BYTES;
 
     public static FailureRun readFrom(ByteBuffer in) {
-        return new FailureRun(in.getLong(), in.getInt(), in.getInt());
+        return new FailureRun(in.getLong(), in.getInt(), in.getInt(), UNKNOWN);
     }
 
     public ByteBuffer writeTo(ByteBuffer out) {
         return out.putLong(since).putInt(failures).putInt(losses);
     }
 
-    FailureRun plus(FailedAttempt attempt) {
+    public FailureRun triedAt(long time) {
+        return new FailureRun(since, failures, losses, time);
+    }
+
+    FailureRun plus(FailedAttempt attempt, long triedAt) {
         return new FailureRun(
                 failures == 0 ? attempt.time() : since,
                 failures + 1,
-                attempt.reason() == FailureReason.DISCONNECTED ? losses + 1 : 0);
+                attempt.reason() == FailureReason.DISCONNECTED ? losses + 1 : 0,
+                triedAt);
     }
 }

@@ -9,7 +9,8 @@ import java.util.Objects;
 
 /**
  * The stream for the dead letters that no topic takes. Its topic is one that clients cannot publish
- * to. The broker creates it for its first letter; from then on it is a stream like any other.
+ * to. The broker creates it for its first letter. Unless an operator gives it limits, it keeps each
+ * letter until somebody has decided on it, and refuses new ones when it is full.
  */
 public final class DefaultDeadLetters {
     /** Unlike {@code dead-letters}, no configuration file is likely to declare this name later. */
@@ -22,7 +23,8 @@ public final class DefaultDeadLetters {
 
     static final TopicFilter FILTER = Objects.requireNonNull(TopicFilter.parse(TOPIC.toString()));
 
-    private static final long MAX_AGE = Duration.ofDays(14).toMillis();
+    /** The age up to which a letter that was redriven or discarded tells what became of its job. */
+    public static final long KEEP_DECIDED = Duration.ofDays(14).toMillis();
 
     private DefaultDeadLetters() {}
 
@@ -30,8 +32,15 @@ public final class DefaultDeadLetters {
         return stream.topics().equals(List.of(FILTER));
     }
 
+    /** Whether it is this stream, and no operator has given it a retention. */
+    public static boolean keepsUndecided(StreamDefinition stream) {
+        return isIt(stream)
+                && stream.key().equals(KEY)
+                && stream.retention().equals(Retention.FOREVER);
+    }
+
     /** The catalog with this stream. */
-    public static Catalog addTo(Catalog catalog, long maxBytes) {
+    public static Catalog addTo(Catalog catalog) {
         return catalog.capturing(TOPIC).isPresent()
                 ? catalog
                 : catalog.with(
@@ -41,7 +50,7 @@ public final class DefaultDeadLetters {
                                 List.of(FILTER),
                                 1,
                                 KEY,
-                                new Retention(MAX_AGE, maxBytes, 0, false),
+                                Retention.FOREVER,
                                 false,
                                 List.of()));
     }

@@ -61,6 +61,18 @@ public record StreamDefinition(
                 SlotMap.NONE);
     }
 
+    /**
+     * The type of a group that is made on this stream without one. A key that the operator has
+     * chosen asks for its order; that of a stream for dead letters is the broker's choice.
+     */
+    public SubscriptionType defaultType() {
+        boolean keyed =
+                gate.isOn()
+                        || !(key.equals(RoutingKey.BY_CLIENT_ID)
+                                || key.equals(DefaultDeadLetters.KEY));
+        return keyed ? SubscriptionType.KEY_SHARED : SubscriptionType.SHARED;
+    }
+
     public StreamDefinition with(GateOptions next) {
         return new StreamDefinition(
                 id,
@@ -178,7 +190,7 @@ public record StreamDefinition(
         return with(id, all);
     }
 
-    StreamDefinition with(long newId, List<SubscriptionDefinition> all) {
+    public StreamDefinition with(long newId, List<SubscriptionDefinition> all) {
         return new StreamDefinition(
                 newId,
                 name,

@@ -4,10 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.config.settings.StreamOption;
 import io.rotamq.config.settings.StreamOptions;
+import io.rotamq.config.sharing.OptionSettings;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.route.Routes;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -21,10 +25,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Plans how a plain group becomes durable: in which stream, and with which options. */
+/** Plans how a new or a plain group becomes durable: in which stream, and with which options. */
 public final class GroupConversion {
+    private static final String KEY = "key";
+
     private final SubscriptionFilter group;
     private final GroupSettings settings;
     private final Map<String, @Nullable Object> streamOptions = new LinkedHashMap<>();
@@ -32,13 +39,11 @@ public final class GroupConversion {
     private @Nullable String streamName;
     private boolean dryRun;
 
-    /**
-     * Whether a new stream is a pool's own, rather than one that a plain group's operator shapes.
-     */
-    private boolean forPool;
+    /** Whether an operator has given the plain group an option, which it then keeps. */
+    private final Predicate<GroupOption<?>> isGiven;
 
     /**
-     * * What was done, or would be.
+     * What was done, or would be.
      *
      * @param warnings how the group will behave differently, each with its fix
      */
@@ -49,8 +54,13 @@ public final class GroupConversion {
             boolean dryRun,
             List<String> warnings) {}
 
-    public GroupConversion(SubscriptionFilter group, GroupSettings settings, Map<?, ?> request)
+    private GroupConversion(
+            SubscriptionFilter group,
+            GroupSettings settings,
+            Predicate<GroupOption<?>> isGiven,
+            Map<?, ?> request)
             throws StreamException {
+        this.isGiven = isGiven;
         this.group = group;
         this.settings = settings;
         for (Map.Entry<?, ?> each : request.entrySet()) {
@@ -80,13 +90,23 @@ public final class GroupConversion {
         }
     }
 
-    /** The conversion for {@code groups create}. */
-    public static GroupConversion ofPool(
-            SubscriptionFilter group, GroupSettings settings, Map<?, ?> request)
+    /** For a group that has never been plain. */
+    public static GroupConversion ofNew(SubscriptionFilter group, Map<?, ?> request)
             throws StreamException {
-        GroupConversion conversion = new GroupConversion(group, settings, request);
-        conversion.forPool = true;
-        return conversion;
+        return new GroupConversion(group, GroupSettings.DEFAULTS, _ -> false, request);
+    }
+
+    public static GroupConversion ofPlain(
+            SubscriptionFilter group, Routes routes, Map<?, ?> request) throws StreamException {
+        GroupSettings settings = routes.settingsOf(group);
+        // A rule that writes a default, such as max-attempts: 0, means it too.
+        return new GroupConversion(
+                group,
+                settings,
+                option ->
+                        !settings.options().isDefault(option)
+                                || routes.rulesOf(group).names(option),
+                request);
     }
 
     public boolean isDryRun() {
@@ -107,11 +127,16 @@ public final class GroupConversion {
                             .formatted(moving.get().group()));
         }
         StreamDefinition stream = covering.isPresent() ? covering.get() : newStream(catalog);
+        if (covering.isEmpty() || streamName == null) {
+            requireKeyOfGate();
+        }
         Map<String, Object> options =
-                new LinkedHashMap<>(StreamOptions.describe(settings.options()));
+                OptionSettings.describe(
+                        settings.options(),
+                        GroupOption.in(GroupOption.Scope.BOTH).stream().filter(isGiven).toList());
         options.put("share", String.valueOf(group.shareName()));
         options.put("filter", group.filter().toString());
-        options.put("type", Equivalence.typeOf(settings.choice().strategy()).label());
+        options.put("type", defaultType(covering).label());
         // What an existing stream holds, the group has had live.
         options.put("start", covering.isPresent() ? "latest" : "earliest");
         SubscriptionDefinition subscription =
@@ -128,6 +153,29 @@ public final class GroupConversion {
                 stream.with(subscription), subscription, covering.isEmpty(), dryRun, warnings);
     }
 
+    /** A stream that is chosen only to save space leaves the group as it would be on its own. */
+    private SubscriptionType defaultType(Optional<StreamDefinition> existing) {
+        SubscriptionType equivalent = Equivalence.typeOf(settings.choice().strategy());
+        if (equivalent != SubscriptionType.SHARED) {
+            return equivalent;
+        }
+        if (streamOptions.containsKey(KEY)) {
+            return SubscriptionType.KEY_SHARED;
+        }
+        return existing.filter(_ -> streamName != null)
+                .map(StreamDefinition::defaultType)
+                .orElse(equivalent);
+    }
+
+    private void requireKeyOfGate() throws StreamException {
+        GateOptions gate = asked(String.valueOf(streamName)).gate();
+        if (gate.isOn()
+                && !streamOptions.containsKey(KEY)
+                && Equivalence.keyOf(settings.choice()).isEmpty()) {
+            throw StreamOptions.lacksKey(gate);
+        }
+    }
+
     /** The stream that the request names, or else the only one that fits it. */
     private Optional<StreamDefinition> existingStream(Catalog catalog) throws StreamException {
         if (streamName != null) {
@@ -137,7 +185,10 @@ public final class GroupConversion {
         }
         List<StreamDefinition> fitting = new ArrayList<>();
         for (StreamDefinition each : catalog.allCovering(group.filter())) {
-            if (hasStatedOptions(each) && hasWantedKey(each) && !wouldLoop(each)) {
+            if (hasStatedOptions(each)
+                    && hasOnlyStatedLimits(each)
+                    && hasWantedKey(each)
+                    && !wouldLoop(each)) {
                 fitting.add(each);
             }
         }
@@ -159,6 +210,15 @@ public final class GroupConversion {
         return StreamOptions.describe(StreamOptions.stream(inForce, streamOptions)).equals(inForce);
     }
 
+    /** A limit or a gate that the request does not state would take jobs from the group. */
+    private boolean hasOnlyStatedLimits(StreamDefinition stream) throws StreamException {
+        StreamDefinition asked = asked(stream.name());
+        // No other stream gets the letters that the broker stores itself.
+        return DefaultDeadLetters.isIt(stream)
+                || (stream.gate().equals(asked.gate())
+                        && stream.retention().below(asked.retention()).equals(Retention.FOREVER));
+    }
+
     /** Whether the stream would capture the group's own dead letters. */
     private boolean wouldLoop(StreamDefinition stream) {
         Object stated = subscriptionOptions.get(GroupOption.DEAD_LETTER_TOPIC.key());
@@ -171,31 +231,30 @@ public final class GroupConversion {
 
     /** A key that the request states is among its options. */
     private boolean hasWantedKey(StreamDefinition stream) {
-        if (streamOptions.containsKey("key")) {
+        if (streamOptions.containsKey(KEY)) {
             return true;
         }
         if (type() == null) {
             return Equivalence.lostOrder(settings.choice(), stream) == null;
         }
-        return !isKeySharedPool() || stream.key().equals(defaultKey()) || isKeyedByOperator(stream);
+        return !isKeyShared() || stream.key().equals(defaultKey()) || isKeyedByOperator(stream);
     }
 
-    /** Its operator has declared it with a key or a gate, for the pools that would come. */
+    /** Its operator has declared it with a key, for the pools that would come. */
     private static boolean isKeyedByOperator(StreamDefinition stream) {
         boolean ofPool =
                 stream.retention().untilAcknowledged() && !stream.subscriptions().isEmpty();
-        return !ofPool && (stream.gate().isOn() || !stream.key().equals(RoutingKey.BY_CLIENT_ID));
+        return !ofPool && !stream.key().equals(RoutingKey.BY_CLIENT_ID);
     }
 
     private RoutingKey defaultKey() {
         return Equivalence.keyOf(settings.choice())
-                .orElse(isKeySharedPool() ? RoutingKey.BY_KEY_PROPERTY : RoutingKey.BY_CLIENT_ID);
+                .orElse(isKeyShared() ? RoutingKey.BY_KEY_PROPERTY : RoutingKey.BY_CLIENT_ID);
     }
 
-    private boolean isKeySharedPool() {
-        return forPool
-                && Tokens.fold(String.valueOf(type()).strip())
-                        .equals(Tokens.fold(SubscriptionType.KEY_SHARED.label()));
+    private boolean isKeyShared() {
+        return Tokens.fold(String.valueOf(type()).strip())
+                .equals(Tokens.fold(SubscriptionType.KEY_SHARED.label()));
     }
 
     /** As the request states it. */
@@ -244,11 +303,18 @@ public final class GroupConversion {
                     "stream: %s does not capture all of %s; add that to its topics first, or give another name"
                             .formatted(name, group.filter()));
         }
+        return asked(name);
+    }
+
+    /** What the request makes of a new stream. With a limit, that keeps finished jobs up to it. */
+    private StreamDefinition asked(String name) throws StreamException {
         Map<String, Object> options = new LinkedHashMap<>();
         options.put("name", name);
         options.put("topics", List.of(group.filter().toString()));
-        options.put("key", StreamOptions.describe(defaultKey()));
-        options.put(StreamOption.UNTIL_ACKNOWLEDGED.key(), forPool);
+        options.put(KEY, StreamOptions.describe(defaultKey()));
+        options.put(
+                StreamOption.UNTIL_ACKNOWLEDGED.key(),
+                streamOptions.keySet().stream().noneMatch(key -> key.startsWith("retention")));
         return StreamOptions.stream(options, streamOptions);
     }
 
@@ -263,9 +329,7 @@ public final class GroupConversion {
         }
         if (subscription.type() == SubscriptionType.KEY_SHARED
                 && strategy != GroupSettings.StrategyName.KEY_SHARED) {
-            warnings.add(
-                    "key_shared sends one message per key at a time, and refuses new subscriptions"
-                            + " at QoS 0");
+            warnings.add("key_shared sends one message per key at a time");
         }
         if (settings.offlineMembers() == GroupSettings.OfflineMembers.KEEP) {
             warnings.add(
