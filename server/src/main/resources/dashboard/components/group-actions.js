@@ -186,7 +186,7 @@ export function createGroupButton(filter = "") {
     label: "Create durable group",
     question: () =>
       "A durable group collects jobs also while no worker runs, retries those that fail, and keeps bad ones as dead " +
-      "letters. It gets a stream of its own unless one covers the filter and has the same key.",
+      "letters. It gets a stream of its own unless one has its topics and key, and no limits.",
     fields: () => [
       optionFields(main, defaults),
       h("details", h("summary", "More options"), optionFields(more, defaults)),

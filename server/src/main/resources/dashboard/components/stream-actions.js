@@ -21,6 +21,8 @@ export function createStreamButton() {
   const options = {
     name: { label: "Name", hint: "Letters, digits, dots, dashes and underscores.", required: true },
     ...streamOptions(({ key }) => key !== "name"),
+    // Left empty, so that the broker can tell whether the user has chosen a key.
+    key: { ...streamOptions(({ key }) => key === "key").key, value: "" },
   };
   const defaults = defaultValues(options);
   return actionButton({

@@ -71,19 +71,6 @@ class CaveatsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "subscriptions[1]: without a type, its jobs run in any order",
-                "discards the jobs that a worker rejects"
-            })
-    void warnsOfAGroupWithoutATypeOnAKeyedStream(String expected) throws Exception {
-        assertWarns(
-                "streams: [{name: s, topics: a, key: topic, subscriptions: [{share: g, filter: a},"
-                        + " {share: h, filter: a, type: shared}]}]",
-                expected);
-    }
-
-    @ParameterizedTest
     @CsvSource(
             delimiter = '→',
             textBlock =
@@ -117,7 +104,6 @@ class CaveatsTest {
                     sharing.retry-delay: 5m → counts as 1m
                     sharing.rules: [{share: a, key: topic}] → rules[1].key: has no effect without strategy: key_shared
                     sharing.rules: [{share: "a*", max-attempts: 2}, {share: ab, max-attempts: 3}] → move it above entry 1
-                    streams: [{name: s, topics: a, subscriptions: [{share: g, filter: a, unmatched-keys: hold}]}] → without type: key_shared
                     """)
     void namesASettingThatHasNoEffectAndWhatItNeeds(String yaml, String expected) throws Exception {
         assertWarns(yaml, expected);

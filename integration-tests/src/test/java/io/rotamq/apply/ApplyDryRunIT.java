@@ -27,19 +27,13 @@ class ApplyDryRunIT extends ApplyingBroker {
     void findsWhatTheClientsOfTheBrokerStandInTheWayOf() throws IOException {
         output("groups create pool v1/#");
         api.worker("early", "$share/pool/v2/#");
-        api.client("hasty").subscribe("$share/pool/v1/#", 0);
         api.client("plain").subscribe("$share/mail/mail/#", 0);
 
         refuses(
                 "{name: pool, filter: v2/#}",
                 "",
                 ":3: groups[2].filter: $share/pool/v2/# is a plain group");
-        refuses(
-                "{name: pool, filter: v1/#, type: key_shared}",
-                "",
-                "hasty has subscribed with QoS 0");
-        refuses("{name: pool, filter: v1/#, key: topic}", "", "hasty has subscribed with QoS 0");
-        refuses("{name: mail, filter: mail/#, key: topic}", "", "plain has subscribed with QoS 0");
+        refuses("{name: mail, filter: mail/#}", "", "plain has subscribed with QoS 0");
     }
 
     @Test

@@ -51,7 +51,7 @@ class ApplyTwiceIT extends ApplyingBroker {
                                 file.formatted(
                                         "v3/#",
                                         ", key: client-id, type: shared, deduplicate.id:"
-                                            + " 'json:id'"),
+                                                + " 'json:id'"),
                                 " --prune"))
                 .contains("filter: v2/# -> v3/#", "deduplicate.id: none -> json:id");
 
@@ -62,7 +62,7 @@ class ApplyTwiceIT extends ApplyingBroker {
     @Test
     void pruningLeavesTheStreamInWhichAChangingGroupHasItsEarlierJobs() throws IOException {
         output("streams create jobs --topics jobs/# --max-age 7d");
-        output("groups create pool jobs/#");
+        output("groups create pool jobs/# --stream jobs");
         publish("jobs", 3);
         String file = "groups: [{name: pool, filter: jobs/#, partitions: 2}]\nstreams: []";
 
@@ -95,10 +95,9 @@ class ApplyTwiceIT extends ApplyingBroker {
 
     @Test
     void aGroupThatStaysDoesNotChangeTheGateOfOneThatIsLeaving() throws IOException {
-        String file =
-                "groups: [{name: a, filter: t/#, %s}, {name: b, filter: t/#, stream: a, type:"
-                    + " shared}]";
-        twice(file.formatted("key: client-id, deduplicate.id: 'json:id'"), "");
+        String file = "groups: [{name: a, filter: t/#, %s}, {name: b, filter: t/#}]";
+        output("groups create a t/# --key client-id --deduplicate json:id");
+        output("groups create b t/# --stream a --type shared");
         publish("t", 1);
         assertThat(rotamq(apply(file.formatted("key: topic"))).err())
                 .contains("its new stream takes deduplicate.id");

@@ -73,9 +73,17 @@ class RandomApplyIT extends ApplyingBroker {
                                 .formatted(
                                         name,
                                         pick("a/#", "a/#", "a/+", "b/#"),
-                                        rarely("key: topic")
+                                        pick(
+                                                        "",
+                                                        "",
+                                                        "",
+                                                        "",
+                                                        "",
+                                                        ", key: topic",
+                                                        ", key: topic, deduplicate.id: 'json:id'",
+                                                        ", key: client-id, deduplicate.id:"
+                                                            + " 'json:id'")
                                                 + rarely("partitions: 2")
-                                                + rarely("deduplicate.id: 'json:id'")
                                                 + rarely("keep: 1h")
                                                 + rarely("max-members: 3")
                                                 + rarely("dead-letter-topic: dead/" + name)

@@ -85,11 +85,12 @@ class CreateGroupIT {
     }
 
     @Test
-    void aProgramThatAsksForNoRecommendationGetsTenAttemptsAndTheCommandLeavesThem() {
+    void aProgramGetsTheDefaultsOfTheCommand() {
         api.call("POST", "/groups", named("{'share':'@','filter':'@/#'}"));
 
-        assertThat(succeed("create @ @/#").out()).contains("exists already", "gets 10 attempts");
-        assertThat(settings("retry-for", "max-attempts")).containsExactly("0s", "10");
+        assertThat(succeed("create @ @/#").out())
+                .contains("exists already", "retried for 24 hours");
+        assertThat(settings("retry-for", "max-attempts")).containsExactly("1d", "10");
     }
 
     @Test
@@ -103,7 +104,7 @@ class CreateGroupIT {
 
     @Test
     void saysPerWhatItDeduplicatesAndHowToChangeThat() {
-        assertThat(succeed("create @ @/a --deduplicate json:id").out())
+        assertThat(succeed("create @ @/a --key client-id --deduplicate json:id").out())
                 .contains(
                         "deduplicates per publisher", "json:id, within 10m", "such as --key topic");
         assertThat(succeed("create @-b @/b --deduplicate json:id --key topic").out())
@@ -332,7 +333,7 @@ class CreateGroupIT {
                 named("{'name':'@','topics':['@/#'],'retention':{'max-age':'1d'}}"));
         publish("history");
 
-        assertThat(succeed("create @ @/#").err()).contains("also unfinished jobs");
+        assertThat(succeed("create @ @/# --stream @").err()).contains("also unfinished jobs");
         succeed("delete @");
 
         assertThat(api.get("/streams/" + name).path("messages").asInt()).isOne();

@@ -118,8 +118,6 @@ class DeclarationFileTest {
                         """);
 
         assertThat(String.join("\n", file.warnings()))
-                .contains(
-                        "g.yaml:3: groups[2]: without a type, its jobs run in any order",
-                        "g.yaml:4: groups[3].name: the spaces or quotes");
+                .contains("g.yaml:4: groups[3].name: the spaces or quotes");
     }
 }
