@@ -10,8 +10,6 @@ mqtt:
   # To serve other machines, enable security.users-file below and set 0.0.0.0.
   host: 127.0.0.1
   port: 1883
-  # Some clients disconnect on a control character, so one such message could stop a whole pool.
-  control-characters: refuse
   # Slow down clients that ignore Receive Maximum, such as MQTT.js, instead of disconnecting them.
   receive-maximum-overrun: slow
   # Detect dead MQTT 5 clients that ask for no keep alive; in seconds.
@@ -33,7 +31,7 @@ websocket:
 #security:
 #  users-file: users
 #  acl:
-#    - {user: "worker*", action: subscribe, topic: "jobs/#"}
+#    - {user: "worker*", action: subscribe, topic: "$share/pool/jobs/#"}
 #    - {action: publish, topic: "jobs/%u/#"}
 
 # Dashboard, API and metrics. Once there are users or access rules, the dashboard and the API need the

@@ -56,6 +56,7 @@ declare namespace Api {
     drain?: { draining: boolean } | null;
     rebalance?: { left: number } | null;
     certificates?: { problem: { text: string; fix: string } | null }[] | null;
+    retained?: { problem: { text: string; fix: string } | null } | null;
     admission?: { stage: string; problem: { text: string; fix: string } | null }[] | null;
     resources?: Record<`${"cpu" | "memory" | "disk"}-${"used" | "total"}`, number | null> | null;
   }

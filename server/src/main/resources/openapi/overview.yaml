@@ -84,6 +84,17 @@ components:
         shards: {type: integer}
         drain: {$ref: "#/components/schemas/Drain"}
         rebalance: {$ref: "#/components/schemas/NodeRebalance"}
+        retained:
+          type: [object, "null"]
+          description: Null for a node of an older release.
+          properties:
+            used-percent: {type: integer, description: Of the nearer of retained.max-messages and retained.max-bytes.}
+            problem:
+              type: [object, "null"]
+              description: Null below 80 percent.
+              properties:
+                text: {type: string}
+                fix: {type: string}
         admission:
           type: [array, "null"]
           description: The stages of a connect, in the order in which clients pass them. Null for a node of an older release.

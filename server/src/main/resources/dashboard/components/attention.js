@@ -107,6 +107,15 @@ function clusterRows(cluster) {
         problem ? { ...row("Certificate", "warn", `Node ${node}: ${problem.text}`), fix: problem.fix } : [],
       ),
     ),
+    ...nodes.flatMap(({ node, retained }) =>
+      retained?.problem
+        ? {
+            ...row("Retained messages", "warn", `Node ${node}: ${retained.problem.text}`),
+            key: `retained ${node}`,
+            fix: retained.problem.fix,
+          }
+        : [],
+    ),
     ...nodes.flatMap(({ node, admission }) =>
       (admission ?? []).flatMap(({ stage, problem }) =>
         problem

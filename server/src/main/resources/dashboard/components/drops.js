@@ -23,7 +23,7 @@ const CAUSES = {
   control_characters: "Control characters in the topic or properties",
   memory: "limits.memory was reached",
   storage: "The store is nearly full or has failed",
-  retained_full: "Delivered, but no room to retain it",
+  retained_full: "No room to retain it",
   uncertain: "A lost node may have delivered it",
   peer_lost: "The subscriber's node was lost",
   max_attempts: "Out of attempts, with no dead-letter subscriber",

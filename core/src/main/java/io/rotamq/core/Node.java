@@ -338,6 +338,11 @@ public final class Node {
         return shared.retained().sizeWithoutSys();
     }
 
+    /** The part of their nearer limit that the retained messages use. */
+    public double retainedUsage() {
+        return shared.retained().usage();
+    }
+
     /** Bytes of the retained messages. */
     public long retainedBytes() {
         return shared.retained().bytes();

@@ -14,6 +14,7 @@ import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.StreamHost;
 import io.rotamq.core.stream.delay.DelayedSink;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.function.Consumer;
 
 /**
@@ -87,6 +88,22 @@ final class NodePort implements LocalNode, StreamHost, BacklogRecovery.GroupMail
     @Override
     public EventLoop loop(int shard) {
         return shards[shard].loop();
+    }
+
+    @Override
+    public void becameDurable(SubscriptionFilter filter) {
+        Group group = routes().group(filter);
+        if (group == null || shared.ports().authorizer().allowsEverything()) {
+            return;
+        }
+        Roster roster = group.roster();
+        for (int i = 0; i < roster.size(); i++) {
+            String clientId = Member.of(roster.member(i)).recipient().clientId();
+            int shard = shardOf(clientId);
+            if (shard >= 0) {
+                execute(shard, () -> shards[shard].lifecycle().reauthorize(clientId));
+            }
+        }
     }
 
     @Override

@@ -26,6 +26,7 @@ import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.CoreSettings;
+import io.rotamq.core.port.CoreSettings.Overlap;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.Ports;
 import io.rotamq.core.port.Store;
@@ -109,8 +110,9 @@ public final class Shard {
             meter.awaitCommitsWith(count -> storage.afterCommit(Journal.Action.eitherWay(count)));
         }
         this.clusterShard = cluster == null ? null : cluster.attach(port);
-        boolean merge = shared.settings().protocol().mergeOverlaps();
-        this.plain = new NonSharedSubscriptionIndex(routes, index, merge, seed, ports.authorizer());
+        Overlap overlap = shared.settings().protocol().overlap();
+        this.plain =
+                new NonSharedSubscriptionIndex(routes, index, overlap, seed, ports.authorizer());
         Dispatcher dispatcher = new Dispatcher(port, meter, shared.memory(), seed + index);
         this.groups =
                 new GroupOwner(port, dispatcher, meter, shared.memory(), storage.messageStore());
@@ -121,7 +123,8 @@ public final class Shard {
         this.pipeline = newPipeline(dispatcher);
         this.deadLetters = new DeadLetterPublisher(pipeline, node.deadLetterStore(), index, meter);
         SessionAuthorization authorization =
-                new SessionAuthorization(loop, ports.authenticator(), ports.authorizer());
+                new SessionAuthorization(
+                        loop, ports.authenticator(), ports.authorizer(), node.streams()::isDurable);
         this.lifecycle =
                 new SessionLifecycle(
                         loop,

@@ -2,6 +2,7 @@ package io.rotamq.core;
 
 import io.rotamq.core.Link.Delivery;
 import io.rotamq.core.ModelSession.ModelSubscription;
+import io.rotamq.core.port.CoreSettings.Overlap;
 import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -115,7 +116,8 @@ final class DeliveryLedger {
         if (session.hasEnded()) {
             return;
         }
-        boolean merges = simulation.scenario.core().protocol().mergeOverlaps();
+        // Every subscription of the model has an identifier, so AUTO separates them.
+        boolean merges = simulation.scenario.core().protocol().overlap() == Overlap.MERGE;
         boolean own = session.clientId.equals(message.publisher);
         @Nullable ExpectedDelivery merged = null;
         for (ModelSubscription s : session.subscriptions.values()) {

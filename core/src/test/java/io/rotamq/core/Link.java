@@ -88,6 +88,9 @@ final class Link {
     /** Its latest publish came when the broker had no memory left. */
     boolean exhausted;
 
+    /** It uses MQTT 3 and a publish was refused, so it is closed once the earlier are answered. */
+    boolean refused;
+
     /** What its latest SUBSCRIBE was answered. */
     @Nullable ReasonCode granted;
 

@@ -119,6 +119,7 @@ final class Network {
 
     private void receive(Link link, Packet packet) {
         switch (packet) {
+            case Publish publish when link.refused && publish.qos() > 0 -> ignored(link, publish);
             case Publish publish -> publish(link, publish);
             case Puback(var id, var code, var _) ->
                     simulation.ledger.acknowledged(
@@ -224,12 +225,23 @@ final class Network {
         if (!repeat && (rejected || link.exhausted)) {
             simulation.ledger.exhausted += rejected ? 0 : 1;
             simulation.ledger.refused(message);
-            if (link.connect.version().isV5() || link.closed) {
+            if (!link.connect.version().isV5() && publish.qos() > 0) {
+                link.refused = true;
+                link.due.pollLast();
+            }
+            if (link.connect.version().isV5() || link.closed || link.refused) {
                 // The client is told, or disconnected: the same exchange may begin again.
                 session.inbound.remove(id);
                 message.accepted = 0;
             }
         }
+    }
+
+    private void ignored(Link link, Publish publish) {
+        Published message = simulation.ledger.message(publish);
+        int accepted = message.accepted;
+        hand(link, publish);
+        simulation.check(message.accepted == accepted, "it overtook a refused one: %s", message);
     }
 
     private long refusals(Link link) {

@@ -1,6 +1,7 @@
 package io.rotamq.core;
 
 import io.rotamq.core.port.CoreSettings;
+import io.rotamq.core.port.CoreSettings.Overlap;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Choice;
@@ -56,6 +57,9 @@ record Scenario(
     /** Delays from the second failure on, and never gives up. */
     private static final RetryPolicy BACK_OFF = new RetryPolicy(0, 1_000_000, 2_000, null);
 
+    private static final List<Overlap> OVERLAPS =
+            List.of(Overlap.SEPARATE, Overlap.MERGE, Overlap.AUTO);
+
     private static final List<StrategyName> STRATEGIES = List.of(StrategyName.values());
 
     static Scenario of(SplittableRandom random, boolean backOff) {
@@ -76,7 +80,7 @@ record Scenario(
                         0,
                         null,
                         null,
-                        random.nextInt(3) > 0);
+                        OVERLAPS.get(random.nextInt(3)));
         CoreSettings.Limits l = CoreSettings.Limits.DEFAULTS;
         long memory = random.nextInt(12) == 0 ? 2_000 : l.memory();
         CoreSettings.Limits limits =

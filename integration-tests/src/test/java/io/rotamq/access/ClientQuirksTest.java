@@ -29,11 +29,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 class ClientQuirksTest {
     @AutoClose
-    private static final TestBroker broker = TestBroker.withWebSocket("mqtt.receive-maximum=1");
+    private static final TestBroker broker =
+            TestBroker.withWebSocket("mqtt.receive-maximum=1", "mqtt.control-characters=allow");
 
-    @AutoClose
-    private static final TestBroker strict =
-            TestBroker.administered("mqtt.control-characters=refuse");
+    @AutoClose private static final TestBroker strict = TestBroker.administered();
 
     @AutoClose private final CapturedLog log = new CapturedLog();
 
@@ -71,7 +70,7 @@ class ClientQuirksTest {
     }
 
     @Test
-    void byDefaultAControlCharacterPassesAndItsPublisherIsLogged() {
+    void anAllowedControlCharacterPassesAndItsPublisherIsLogged() {
         RawClient subscriber = broker.v5();
         subscriber.subscribe("lf/#", 1);
 
@@ -82,14 +81,14 @@ class ClientQuirksTest {
     }
 
     @Test
-    void byDefaultAWillWithAControlCharacterIsLoggedToo() {
+    void aWillWithAnAllowedControlCharacterIsLoggedToo() {
         broker.client(ConnectPacket.v5("dying").will(WillMessage.of("will\t", ""))).reset();
 
         log.awaitLine("control_characters client=\"dying\"");
     }
 
     @Test
-    void controlCharactersInMessagesCanBeRefused() {
+    void controlCharactersInMessagesAreRefused() {
         RawClient subscriber = strict.v5();
         subscriber.subscribe("t/#", 1);
         RawClient client = strict.v5();
@@ -97,7 +96,8 @@ class ClientQuirksTest {
         assertThat(client.publish("t/a\n", "x", 1).code()).isEqualTo(0x90);
         assertThat(client.publish(PublishPacket.of("t/a", "x").qos(1, 7).user("k", "v\t")).code())
                 .isEqualTo(0x83);
-        strict.v4().publish("t/\uFFFF", "x", 1);
+        assertThat(client.publish("$delayed/0/t/a\t", "x", 1).code()).isEqualTo(0x90);
+        strict.v4().send(PublishPacket.of("t/\uFFFF", "x").qos(1, 1)).expectClosed();
         try (Admin admin = strict.admin()) {
             assertThat(admin.publish("{\"topic\": \"t/a\\nb\", \"payload\": \"x\"}").text())
                     .contains("control character");
@@ -113,7 +113,7 @@ class ClientQuirksTest {
     }
 
     @Test
-    void controlCharactersInNamesCanBeRefused() {
+    void controlCharactersInNamesAreRefused() {
         assertThat(strict.open().tryConnect(ConnectPacket.v5("a\r")).code()).isEqualTo(0x85);
         assertThat(strict.open().tryConnect(ConnectPacket.v5("a").credentials("u\n", "p")).code())
                 .isEqualTo(0x86);

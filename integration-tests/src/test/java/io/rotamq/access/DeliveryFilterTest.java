@@ -20,8 +20,8 @@ class DeliveryFilterTest {
     private static final String OWN = "{topic: '%u/#'}, " + PUBLIC;
 
     @ParameterizedTest
-    @ValueSource(strings = {"reload", "restart", "another user"})
-    void queuedAndLiveMessagesFollowTheCurrentUserAndRules(String change, @TempDir Path directory)
+    @ValueSource(strings = {"reload", "restart"})
+    void queuedAndLiveMessagesFollowTheCurrentRules(String change, @TempDir Path directory)
             throws Exception {
         try (SecuredBroker broker =
                 new SecuredBroker(directory, OWN, "security.filter-deliveries=true")) {
@@ -34,13 +34,12 @@ class DeliveryFilterTest {
             north.leave();
             publish(broker, "south/queued", "north/queued", "public/queued");
 
-            String user = "north";
-            switch (change) {
-                case "reload" -> broker.reload(PUBLIC);
-                case "restart" -> broker.restart(PUBLIC);
-                default -> user = "south";
+            if (change.equals("reload")) {
+                broker.reload(PUBLIC);
+            } else {
+                broker.restart(PUBLIC);
             }
-            RawClient resumed = broker.client(user, ConnectPacket.v5("w").lasting(600));
+            RawClient resumed = broker.client("north", ConnectPacket.v5("w").lasting(600));
             publish(broker, "north/live", "public/live");
 
             assertThat(resumed.receive(2))

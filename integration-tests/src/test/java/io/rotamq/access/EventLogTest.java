@@ -69,7 +69,7 @@ class EventLogTest {
     @Test
     void namesBothSidesOfATakeover() {
         broker.client(ConnectPacket.v4("twin").credentials("first", "x"));
-        broker.client(ConnectPacket.v4("twin").credentials("second", "x"));
+        broker.client(ConnectPacket.v4("twin").credentials("first", "x"));
 
         log.awaitLine(
                 "reason=session_taken_over client=\"twin\" user=\"first\"", "from 127.0.0.1:");

@@ -32,6 +32,7 @@ class RemediesIT {
             """
             mqtt:
               max-qos: 1
+              control-characters: allow
               retain-available: false
               wildcard-subscription-available: false
               subscription-identifiers-available: false

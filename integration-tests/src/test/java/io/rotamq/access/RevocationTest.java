@@ -66,7 +66,7 @@ class RevocationTest {
 
     @ParameterizedTest
     @CsvSource({"resume, 1", "resume, 2", "takeover, 1", "unsubscribed, 1", "restart, 2"})
-    void anotherUserOfTheClientIdGetsNothingInFlightQueuedOrLive(String how, int qos)
+    void aRevokedUserGetsNothingInFlightQueuedOrLiveAndNoOtherGetsItsSession(String how, int qos)
             throws Exception {
         RawClient north = subscriber("north/#", qos);
         admin.publish("north/a", "in flight", qos);
@@ -83,25 +83,30 @@ class RevocationTest {
             default -> {}
         }
 
-        RawClient south = broker.client("south", w1());
+        ConnectPacket south = w1().credentials("south", SecuredBroker.PASSWORD);
+        assertThat(broker.open().tryConnect(south).code()).isEqualTo(0x85);
+        broker.reload(PUBLIC);
+        RawClient resumed = broker.client("north", w1());
 
-        assertThat(south.receive().text()).isEqualTo("allowed");
-        assertGetsOnlyPublicMessages(south);
-        log.awaitLine("message_dropped reason=not_authorized client=\"w1\" user=\"south\"");
+        assertThat(resumed.receive().text()).isEqualTo("allowed");
+        assertGetsOnlyPublicMessages(resumed);
+        log.awaitLine("message_dropped reason=not_authorized client=\"w1\" user=\"north\"");
     }
 
     @Test
-    void aRetainedReplayDoesNotContinueForAnotherUser() {
+    void aRetainedReplayDoesNotContinueAfterARevocation() throws Exception {
         for (int i = 1; i <= 3; i++) {
             admin.publish(PublishPacket.of("north/" + i, "retained").qos(1, i).retain());
         }
         subscriber("north/#", 1).delivery();
 
-        assertGetsOnlyPublicMessages(broker.client("south", w1()));
+        broker.reload(PUBLIC);
+
+        assertGetsOnlyPublicMessages(broker.client("north", w1()));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"other user", "reload", "restart", "deleted user"})
+    @ValueSource(strings = {"reload", "restart", "deleted user"})
     void jobsKeptForARevokedMemberGoToAnotherInOrder(String how) throws Exception {
         String group = "$share/kept/north/jobs";
         RawClient north = subscriber(group, 1);
@@ -113,7 +118,6 @@ class RevocationTest {
         other.subscribe(group, 1);
 
         switch (how) {
-            case "other user" -> assertGetsOnlyPublicMessages(broker.client("south", w1()));
             case "reload" -> broker.reload(PUBLIC);
             case "deleted user" -> broker.deleteUser("north");
             default -> {
@@ -214,13 +218,13 @@ class RevocationTest {
         RawClient witness = broker.admin();
         witness.subscribe("north/will", 1);
 
-        RawClient south = broker.client("south", ConnectPacket.v5("w1"));
+        RawClient cleanStart = broker.client("north", ConnectPacket.v5("w1"));
 
         if (allowed) {
             assertThat(witness.receive().text()).isEqualTo("gone");
         } else {
             log.awaitLine("message_dropped", "user=\"north\"", "north/will");
         }
-        witness.expectNothingFrom(south);
+        witness.expectNothingFrom(cleanStart);
     }
 }

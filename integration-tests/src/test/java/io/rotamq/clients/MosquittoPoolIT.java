@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** libmosquitto drops its connection when a topic has a control character, and reconnects. */
 class MosquittoPoolIT {
-    @AutoClose private final TestBroker broker = TestBroker.start();
+    @AutoClose private final TestBroker broker = TestBroker.start("mqtt.control-characters=allow");
     private final Set<String> handled = ConcurrentHashMap.newKeySet();
 
     @Test

@@ -206,6 +206,8 @@ class TopicsV5Test {
     @Tag("MQTT-3.3.4-3")
     @Tag("MQTT-3.3.4-4")
     void overlappingSubscriptionsGiveOneCopyAtTheHighestQosWithAllIdentifiers() {
+        RawClient client = merging.v5();
+        RawClient publisher = merging.v5();
         client.subscribe(SubscribePacket.id(1).identifier(1).filter(topic + "/#", 2));
         client.subscribe(SubscribePacket.id(2).identifier(2).filter(topic + "/b", 0));
         client.subscribe(SubscribePacket.id(3).filter(topic + "/+", 1));
@@ -219,12 +221,17 @@ class TopicsV5Test {
     @Test
     @Tag("X5-3.3.4-b")
     void theSameIdentifierOfTwoSubscriptionsIsRepeated() {
+        RawClient client = merging.v5();
+        RawClient publisher = merging.v5();
         client.subscribe(SubscribePacket.id(1).identifier(5).filter(topic + "/#", 0));
         client.subscribe(SubscribePacket.id(2).identifier(5).filter(topic + "/b", 0));
         publisher.publish(topic + "/b", "x", 0);
         assertThat(client.receive().identifiers()).containsExactly(5L, 5L);
         client.expectNothingFrom(publisher);
     }
+
+    @AutoClose
+    private static final TestBroker merging = TestBroker.start("subscriptions.overlap=merge");
 
     @AutoClose
     private static final TestBroker separate = TestBroker.start("subscriptions.overlap=separate");

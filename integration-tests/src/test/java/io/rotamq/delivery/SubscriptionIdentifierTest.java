@@ -8,11 +8,13 @@ import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import io.rotamq.testkit.SubscribePacket;
+import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.Type;
 import io.rotamq.testkit.WillMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Subscription identifiers and overlapping subscriptions. */
 class SubscriptionIdentifierTest extends BrokerFixture {
+    @AutoClose
+    private static final TestBroker merging = TestBroker.start("subscriptions.overlap=merge");
 
     private static SubscribePacket subscription(String filter, int qos, int identifier) {
         return SubscribePacket.id(500).filter(filter, qos).identifier(identifier);
@@ -83,7 +87,8 @@ class SubscriptionIdentifierTest extends BrokerFixture {
         for (int qos = 0; qos <= 2; qos++) {
             publisher.publish(topic, "to all", qos);
             for (int i = 0; i < clients.size(); i++) {
-                assertThat(clients.get(i).receive().identifiers())
+                assertThat(clients.get(i).receive(expected.get(i).size()))
+                        .flatExtracting(Received::identifiers)
                         .containsExactlyInAnyOrderElementsOf(expected.get(i));
             }
         }
@@ -122,13 +127,14 @@ class SubscriptionIdentifierTest extends BrokerFixture {
     @Test
     @Tag("C53")
     void aMergedCopyCarriesAllIdentifiers() {
-        RawClient client = broker.v5();
+        RawClient client = merging.v5();
         client.subscribe(subscription(topic + "/#", 1, 1));
         client.subscribe(subscription(topic + "/+", 1, 2));
         client.subscribe(topic + "/b", 1);
-        publisher.publish(topic + "/b", "x", 1);
+        RawClient source = merging.v5();
+        source.publish(topic + "/b", "x", 1);
         assertThat(client.receive().identifiers()).containsExactlyInAnyOrder(1L, 2L);
-        nothingMoreAt(client);
+        client.expectNothingFrom(source);
     }
 
     @Test

@@ -29,7 +29,7 @@ import tools.jackson.databind.JsonNode;
 class ExplainIT {
     @AutoClose
     private static final TestBroker merging =
-            TestBroker.guarded("admin.enabled=true", "admin.port=0");
+            TestBroker.guarded("admin.enabled=true", "admin.port=0", "subscriptions.overlap=merge");
 
     @AutoClose
     private static final TestBroker separating =
@@ -177,7 +177,7 @@ class ExplainIT {
 
         String said = operator.cli("explain --topic %s --client %s".formatted(topic, id)).out();
 
-        assertThat(said.contains("subscriptions.overlap: separate")).as(said).isEqualTo(merge);
+        assertThat(said.contains("subscriptions.overlap: auto")).as(said).isEqualTo(merge);
     }
 
     @Test

@@ -37,7 +37,7 @@ class GroupsCommandIT {
 
     @BeforeEach
     void start() {
-        broker = TestBroker.administered();
+        broker = TestBroker.administered("mqtt.control-characters=allow");
         admin = broker.admin();
     }
 

@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Each violation that the command can report is provoked by a proxy in front of RotaMQ. */
 @Execution(ExecutionMode.CONCURRENT)
 class ViolationDetectionTest {
-    @AutoClose private static final TestBroker broker = TestBroker.start();
+    @AutoClose
+    private static final TestBroker broker = TestBroker.start("subscriptions.overlap=merge");
 
     @TempDir Path directory;
 

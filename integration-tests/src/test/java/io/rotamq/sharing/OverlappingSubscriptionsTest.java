@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /** Subscription identifiers and overlapping subscriptions. */
 class OverlappingSubscriptionsTest {
-    @AutoClose private static final TestBroker merging = TestBroker.start();
+    @AutoClose
+    private static final TestBroker merging = TestBroker.start("subscriptions.overlap=merge");
 
     @AutoClose
     private static final TestBroker separating = TestBroker.start("subscriptions.overlap=separate");

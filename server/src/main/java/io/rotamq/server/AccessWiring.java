@@ -79,7 +79,7 @@ record AccessWiring(
         AccessChanges changes = new AccessChanges(store, nodes, node::sessions);
         return List.of(
                 new UserRoutes(changes, security),
-                new AclRoutes(changes, security),
+                new AclRoutes(changes, security, node.streams()::isDurable),
                 new CertificateRoutes(changes, security, configuration),
                 new BanRoutes(bans, store));
     }

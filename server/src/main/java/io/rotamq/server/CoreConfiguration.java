@@ -4,7 +4,6 @@ import io.rotamq.config.settings.Configuration;
 import io.rotamq.config.settings.ProtocolSettings;
 import io.rotamq.config.settings.SessionSettings;
 import io.rotamq.config.settings.StoreSettings;
-import io.rotamq.config.settings.SubscriptionSettings.Overlap;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.SharingSettings;
 
@@ -63,7 +62,7 @@ final class CoreConfiguration {
                 mqtt.maxKeepAlive(),
                 response.isEmpty() ? null : response,
                 mqtt.clientIdPattern(),
-                configuration.subscriptions().overlap() == Overlap.MERGE);
+                configuration.subscriptions().overlap());
     }
 
     private static CoreSettings.Limits limits(Configuration configuration) {

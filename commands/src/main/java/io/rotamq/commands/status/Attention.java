@@ -111,6 +111,9 @@ final class Attention {
                     .flatMap(parts -> node.path(parts).valueStream())
                     .filter(part -> part.hasNonNull("problem"))
                     .forEach(part -> add("node " + name, part.path("problem")));
+            if (node.path("retained").hasNonNull("problem")) {
+                add("node " + name, node.at("/retained/problem"));
+            }
         }
     }
 

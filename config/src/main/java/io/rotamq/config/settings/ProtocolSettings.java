@@ -138,11 +138,12 @@ public record ProtocolSettings(
             Setting.of(
                     "mqtt.control-characters",
                     ValueTypes.choice(ControlCharacters.class),
-                    "allow",
+                    "refuse",
                     "Whether topics, filters, client identifiers, user names and message properties"
                             + " may contain control characters or Unicode non-characters. Some"
-                            + " clients disconnect when they receive one (MQTT 5 §5.4.9). `allow`"
-                            + " logs the publisher of such a topic; `refuse` rejects the request.");
+                            + " clients disconnect when they receive one (MQTT 5 §5.4.9), so one"
+                            + " publisher could stop them. `refuse` rejects the request; `allow`"
+                            + " logs the publisher of such a topic.");
 
     static final Section SECTION =
             new Section(

@@ -18,8 +18,9 @@ public record RetainedSettings(int maxMessages, long maxBytes) {
                             "retained.max-messages",
                             NumericTypes.integer(0, 100_000_000),
                             "1000000",
-                            "The maximum number of retained messages. Beyond it, a message to a new"
-                                    + " topic is delivered and counted, but not retained.")
+                            "The maximum number of retained messages. Beyond it, a retained publish"
+                                + " to a new topic is [refused](protocol.md#retained-messages). 0:"
+                                + " messages are delivered, and none is retained.")
                     .with(RETAINS);
     public static final Setting<Long> MAX_BYTES =
             Setting.of(

@@ -4,6 +4,7 @@ import io.rotamq.config.parser.Section;
 import io.rotamq.config.parser.Setting;
 import io.rotamq.config.parser.ValueTypes;
 import io.rotamq.config.parser.Values;
+import io.rotamq.core.port.CoreSettings.Overlap;
 import java.util.List;
 
 /**
@@ -13,22 +14,15 @@ import java.util.List;
  */
 public record SubscriptionSettings(Overlap overlap) {
 
-    /** How many copies of a message a client gets that several of its subscriptions match. */
-    public enum Overlap {
-        /** One, at the highest QoS, with all subscription identifiers. */
-        MERGE,
-        /** One for each subscription. */
-        SEPARATE
-    }
-
     static final Setting<Overlap> OVERLAP =
             Setting.of(
                     "subscriptions.overlap",
                     ValueTypes.choice(Overlap.class),
-                    "merge",
+                    "auto",
                     "How a message that matches several non-shared subscriptions of a client is"
                         + " delivered. `merge`: one copy at the highest QoS, with all subscription"
-                        + " identifiers. `separate`: one copy each.");
+                        + " identifiers. `separate`: one copy each. `auto`: `merge`, unless that"
+                        + " copy would have several identifiers, which some clients cannot take.");
 
     static final Section SECTION = new Section("Subscriptions", "", List.of(OVERLAP));
 

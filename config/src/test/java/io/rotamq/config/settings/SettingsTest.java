@@ -139,7 +139,7 @@ class SettingsTest {
                     entry("mqtt.subscription-identifiers-available", "false"),
                     entry("mqtt.receive-maximum", "20"),
                     entry("mqtt.receive-maximum-overrun", "slow"),
-                    entry("mqtt.control-characters", "refuse"),
+                    entry("mqtt.control-characters", "allow"),
                     entry("mqtt.topic-alias-maximum", "0"),
                     entry("mqtt.topic-alias-maximum-outbound", "0"),
                     entry("mqtt.server-keep-alive", "60"),

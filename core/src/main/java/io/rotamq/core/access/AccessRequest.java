@@ -5,7 +5,7 @@ import io.rotamq.mqtt.topic.TopicName;
 
 /** What a client asks to do, as an authorization service is told it. */
 public sealed interface AccessRequest {
-    /** The topic, or the filter without its share prefix. */
+    /** The topic or filter. Only that of a durable group has its share prefix. */
     String text();
 
     int qos();
@@ -17,10 +17,14 @@ public sealed interface AccessRequest {
         }
     }
 
-    record Subscribing(SubscriptionFilter filter, int qos) implements AccessRequest {
+    /**
+     * @param durable whether it joins or creates a durable group
+     */
+    record Subscribing(SubscriptionFilter filter, int qos, boolean durable)
+            implements AccessRequest {
         @Override
         public String text() {
-            return filter.filter().toString();
+            return durable ? filter.toString() : filter.filter().toString();
         }
     }
 }

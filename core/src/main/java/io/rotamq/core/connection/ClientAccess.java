@@ -23,6 +23,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -44,6 +45,7 @@ final class ClientAccess {
     private final Authorizer authorizer;
     private final Identity identity;
     private final Predicate<TopicName> isMatched;
+    private final BiPredicate<Subscribe, SubscriptionFilter> isDurable;
 
     /** Least recently used first; null until the service is asked. */
     private @Nullable SequencedMap<AccessRequest, Entry> cache;
@@ -87,7 +89,9 @@ final class ClientAccess {
             EventLoop loop,
             Authorizer authorizer,
             Identity identity,
-            Predicate<TopicName> isMatched) {
+            Predicate<TopicName> isMatched,
+            BiPredicate<Subscribe, SubscriptionFilter> isDurable) {
+        this.isDurable = isDurable;
         this.isMatched = isMatched;
         this.loop = loop;
         this.authorizer = authorizer;
@@ -121,18 +125,24 @@ final class ClientAccess {
                 instanceof Decision.Allowed;
     }
 
+    /** What one filter of a SUBSCRIBE asks for. */
+    AccessRequest.Subscribing request(Subscribe subscribe, SubscriptionFilter filter, int qos) {
+        boolean durable =
+                filter.isShared()
+                        && !authorizer.allowsEverything()
+                        && isDurable.test(subscribe, filter);
+        return new AccessRequest.Subscribing(filter, qos, durable);
+    }
+
     /** Null if the subscription is allowed. An outage does not take away one that exists. */
-    @Nullable Refusal refusal(SubscriptionFilter filter, int qos, Session session) {
-        Decision decision = authorizer.subscribeOrJoin(identity, filter, qos);
-        Entry entry =
-                cache == null || !decision.equals(Decision.ASK)
-                        ? null
-                        : cache.get(new AccessRequest.Subscribing(filter, qos));
+    @Nullable Refusal refusal(AccessRequest.Subscribing request, Session session) {
+        Decision decision = authorizer.decide(identity, request);
+        Entry entry = cache == null || !decision.equals(Decision.ASK) ? null : cache.get(request);
         if (entry == null) {
             return Refusal.of(decision, false);
         }
-        Subscription existing = session.subscription(filter);
-        boolean stays = entry.outage && existing != null && existing.grant().qos() >= qos;
+        Subscription existing = session.subscription(request.filter());
+        boolean stays = entry.outage && existing != null && existing.grant().qos() >= request.qos();
         return stays ? null : Refusal.of(entry.decision, entry.outage);
     }
 
@@ -141,7 +151,10 @@ final class ClientAccess {
         for (SubscribeRequest each : subscribe.requests()) {
             SubscriptionFilter filter =
                     cache == null ? null : SubscriptionFilter.parse(each.filter());
-            Refusal refusal = filter == null ? null : refusal(filter, each.qos(), session);
+            Refusal refusal =
+                    filter == null
+                            ? null
+                            : refusal(request(subscribe, filter, each.qos()), session);
             if (refusal != null && refusal.outage()) {
                 return refusal.reason();
             }
@@ -195,13 +208,13 @@ final class ClientAccess {
         Deque<AccessRequest> missing = new ArrayDeque<>();
         for (SubscribeRequest each : subscribe.requests()) {
             SubscriptionFilter filter = SubscriptionFilter.parse(each.filter());
-            if (filter != null
+            AccessRequest.Subscribing request =
+                    filter == null ? null : request(subscribe, filter, each.qos());
+            if (request != null
                     && missing.size() < loop.settings().limits().maximumSubscriptions()
-                    && authorizer
-                            .subscribeOrJoin(identity, filter, each.qos())
-                            .equals(Decision.ASK)) {
+                    && authorizer.decide(identity, request).equals(Decision.ASK)) {
                 // A subscription lasts, so it gets no answer that has expired.
-                Entry entry = entry(new AccessRequest.Subscribing(filter, each.qos()));
+                Entry entry = entry(request);
                 if (loop.now() >= entry.refreshAt) {
                     missing.add(entry.request);
                 }

@@ -8,7 +8,9 @@ import io.rotamq.core.lifecycle.ClusterSessions;
 import io.rotamq.core.lifecycle.ClusterSessions.AcquireCallback;
 import io.rotamq.core.lifecycle.Login;
 import io.rotamq.core.lifecycle.SessionDirectory;
+import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
+import io.rotamq.core.lifecycle.SessionUser;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
@@ -196,6 +198,11 @@ public final class ConnectHandler {
             return;
         }
         Connect admitted = withWill(connect, identity, denial == null ? will : null);
+        if (!identity.isInternal() && sessions.wills().cannotRetain(admitted.will(), clientId)) {
+            String reason = "the will: " + PublishResult.Refused.RETAINED_FULL.reason();
+            refusals.refuse(connect, client, identity, noRoom(connect), reason);
+            return;
+        }
         int shard = directory.claim(clientId, loop.index());
         ClusterSessions cluster = sessions.cluster();
         if (shard != loop.index() && mayMove) {
@@ -269,6 +276,14 @@ public final class ConnectHandler {
                     }
 
                     @Override
+                    public void denied() {
+                        client.acquisitionEnded();
+                        if (!client.isClosed()) {
+                            refuseOtherUser(connect, login, client);
+                        }
+                    }
+
+                    @Override
                     public boolean isConnected() {
                         return !client.isClosed();
                     }
@@ -277,7 +292,7 @@ public final class ConnectHandler {
         client.acquisitionBegan();
         client.startConnectTimeout(() -> callback.refused(MIGRATING));
         cluster.acquire(
-                login.identity().clientId(),
+                login.identity(),
                 policy.expiry(connect),
                 connect.will(),
                 connect.cleanStart(),
@@ -287,13 +302,34 @@ public final class ConnectHandler {
     /** With {@code acquired}, the session may just have arrived, and be uncommitted. */
     private void open(Connect connect, Login login, ClientConnection client, boolean acquired) {
         String clientId = login.identity().clientId();
+        SessionEntry previous = sessions.find(clientId);
+        if (previous != null
+                && SessionUser.excludes(previous.user(), SessionUser.of(login.identity()))) {
+            refuseOtherUser(connect, login, client);
+        } else {
+            open(connect, login, client, acquired, connect.cleanStart() || previous == null);
+        }
+    }
+
+    private void refuseOtherUser(Connect connect, Login login, ClientConnection client) {
+        refusals.refuse(
+                connect,
+                client,
+                login.identity(),
+                ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
+                SessionUser.REFUSAL);
+    }
+
+    private void open(
+            Connect connect,
+            Login login,
+            ClientConnection client,
+            boolean acquired,
+            boolean isNew) {
+        String clientId = login.identity().clientId();
         long since = loop.storage().written();
-        boolean isNew = connect.cleanStart() || sessions.find(clientId) == null;
         long expiry = expiry(connect, clientId, isNew);
-        ReasonCode noRoom =
-                connect.version().isV5()
-                        ? ReasonCode.QUOTA_EXCEEDED
-                        : ReasonCode.SERVER_UNAVAILABLE;
+        ReasonCode noRoom = noRoom(connect);
         if (expiry > 0 && loop.storage().isUnavailable()) {
             sessions.release(clientId);
             refusals.refuse(
@@ -337,6 +373,10 @@ public final class ConnectHandler {
                         accept(connect, connack, client);
                     }
                 });
+    }
+
+    private static ReasonCode noRoom(Connect connect) {
+        return connect.version().isV5() ? ReasonCode.QUOTA_EXCEEDED : ReasonCode.SERVER_UNAVAILABLE;
     }
 
     private void configureTransport(Connect connect, ClientConnection client) {

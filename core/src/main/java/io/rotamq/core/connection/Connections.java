@@ -65,7 +65,8 @@ public final class Connections {
                 loop,
                 client.isUnrestricted() ? Authorizer.ALLOW_ALL : authorizer,
                 client,
-                pipeline::isMatched);
+                pipeline::isMatched,
+                subscribes::joinsDurable);
     }
 
     void remove(ClientConnection client) {

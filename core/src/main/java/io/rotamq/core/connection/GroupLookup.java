@@ -1,5 +1,6 @@
 package io.rotamq.core.connection;
 
+import io.rotamq.core.access.AccessRequest;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.Operation;
 import io.rotamq.core.retry.ErrorText;
@@ -81,7 +82,7 @@ final class GroupLookup {
     @Nullable Suback reportRefusals(ConnectionState peer, Meter meter) {
         Map<String, ClientAccess.Refusal> refusals = new LinkedHashMap<>();
         for (Found each : named()) {
-            var refusal = peer.access.refusal(each.group.group(), 1, peer.session());
+            var refusal = refusalToJoin(peer, each);
             if (refusal == null) {
                 return null;
             }
@@ -103,12 +104,7 @@ final class GroupLookup {
     void answer(ConnectionState peer, Consumer<Suback> then) {
         List<Found> named = named();
         List<Found> allowed =
-                named.stream()
-                        .filter(
-                                each ->
-                                        peer.access.refusal(each.group.group(), 1, peer.session())
-                                                == null)
-                        .toList();
+                named.stream().filter(each -> refusalToJoin(peer, each) == null).toList();
         if (allowed.size() != 1) {
             then.accept(refusal(named.isEmpty(), allowed));
             return;
@@ -136,6 +132,11 @@ final class GroupLookup {
         } catch (StreamException deleted) {
             then.accept(success(found, -1));
         }
+    }
+
+    private static ClientAccess.@Nullable Refusal refusalToJoin(ConnectionState peer, Found found) {
+        return peer.access.refusal(
+                new AccessRequest.Subscribing(found.group.group(), 1, true), peer.session());
     }
 
     /** A worker that may join the group can say why it takes no jobs. */

@@ -67,6 +67,9 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
      */
     private @Nullable String unrepeatedRefusal;
 
+    /** Ends the connection of a refused MQTT 3 client, once its earlier publishes are answered. */
+    private @Nullable Runnable pendingClose;
+
     PublishHandler(
             ClientConnection client,
             ConnectionState peer,
@@ -82,7 +85,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
 
     /** True if the publish settled a job. */
     boolean receive(Publish publish) {
-        if (!isSupported(publish)) {
+        if (!isSupported(publish) || (pendingClose != null && publish.qos() > 0)) {
             return false;
         }
         if (publish.qos() > 0 && !takeQuota(publish)) {
@@ -99,7 +102,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
         }
         if (unrepeatedRefusal != null && publish.qos() > 0) {
             if (!publish.dup()) {
-                reject(publish, ReasonCode.QUOTA_EXCEEDED, unrepeatedRefusal);
+                refuse(publish, ReasonCode.QUOTA_EXCEEDED, unrepeatedRefusal);
                 return false;
             }
             unrepeatedRefusal = null;
@@ -194,7 +197,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
                             refusal.code(),
                             peer.identity,
                             refusal.reason() + ": " + publish.topic());
-            reject(publish, refusal.code(), refusal.reason());
+            refuse(publish, refusal.code(), refusal.reason());
         }
         return refusal == null;
     }
@@ -211,12 +214,16 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
     private boolean admit(Publish publish, ClientAccess.@Nullable Refusal denial) {
         if (denial != null && denial.outage()) {
             report(publish, DropReason.AUTHORIZATION_UNAVAILABLE, denial.code(), denial.reason());
-            refuseForNow(publish, denial.code(), denial.reason());
+            refuse(publish, denial.code(), denial.reason());
             return false;
         }
         if (denial != null) {
             report(publish, DropReason.NOT_AUTHORIZED, denial.code(), denial.reason());
-            reject(publish, denial.code(), denial.reason());
+            if (denial.reason().equals(TopicPermissions.RESERVED_TOPIC)) {
+                refuse(publish, denial.code(), denial.reason());
+            } else {
+                reject(publish, denial.code(), denial.reason());
+            }
             return false;
         }
         ReasonCode code =
@@ -224,7 +231,7 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
                         loop.settings(), publish.topic(), publish.properties());
         if (code != null) {
             report(publish, DropReason.CONTROL_CHARACTERS, code, ControlCharacterPolicy.REASON);
-            reject(publish, code, ControlCharacterPolicy.REASON);
+            refuse(publish, code, ControlCharacterPolicy.REASON);
             return false;
         }
         if (publish.topic().hasControlCharacters()) {
@@ -317,33 +324,30 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
     }
 
     private void refused(Publish publish, Refused refused) {
-        ReasonCode code = refused.code();
-        boolean invalid = code == ReasonCode.TOPIC_NAME_INVALID;
-        if (invalid && publish.qos() > 0 && !peer.isV5()) {
-            // Its client would repeat it for ever, so it is acknowledged, and only the operator
-            // knows.
-            loop.meter().refuse(Operation.PUBLISH, code, peer.identity, refused.reason());
-            loop.meter().drop(refused.dropReason(), 1, peer.identity, publish.topic());
-        } else {
-            report(publish, refused.dropReason(), code, refused.reason());
-        }
-        if (invalid || refused == Refused.BACKLOG_FULL) {
-            reject(publish, code, refused.reason());
-        } else {
-            refuseForNow(publish, code, refused.reason());
-        }
+        report(publish, refused.dropReason(), refused.code(), refused.reason());
+        refuse(publish, refused.code(), refused.reason());
     }
 
-    /** An MQTT 3 client must be neither acknowledged nor left unanswered; it sends it again. */
-    private void refuseForNow(Publish publish, ReasonCode code, String reason) {
-        if (publish.qos() > 0 && !peer.isV5()) {
+    /**
+     * MQTT 3 can refuse only by closing the connection [MQTT-3.3.5-2]. The earlier publishes are
+     * acknowledged first, or each attempt to send this one again would duplicate them.
+     */
+    private void refuse(Publish publish, ReasonCode code, String reason) {
+        if (publish.qos() == 0 || peer.isV5()) {
+            reject(publish, code, reason);
+        } else if (acks.size() == 0) {
             client.disconnectUnanswered(code, reason);
         } else {
-            reject(publish, code, reason);
+            pendingClose =
+                    () -> {
+                        if (!closed) {
+                            client.disconnectUnanswered(code, reason);
+                        }
+                    };
         }
     }
 
-    /** MQTT 3 has no negative acknowledgement, so its clients get a positive one. */
+    /** An MQTT 3 client gets a positive acknowledgement, and so only if an access rule denies. */
     private void reject(Publish publish, ReasonCode code, String reason) {
         if (publish.qos() == 0) {
             return;
@@ -419,7 +423,12 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
 
     /** Sends the due acknowledgements; true if the client is no longer throttled. */
     private boolean resume() {
-        boolean free = acks.release() && (qos0Backpressure == null || qos0Backpressure.isEmpty());
+        boolean answered = acks.release();
+        if (answered && pendingClose != null) {
+            // Outside the mailbox, which a SUBSCRIBE of this client may be draining.
+            loop.schedule(loop.now(), pendingClose);
+        }
+        boolean free = answered && (qos0Backpressure == null || qos0Backpressure.isEmpty());
         if (free) {
             client.resumeReading();
         }

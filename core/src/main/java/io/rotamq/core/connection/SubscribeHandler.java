@@ -116,7 +116,7 @@ public final class SubscribeHandler {
         SubscriptionRollback rollback =
                 new SubscriptionRollback(cluster, subscribe, peer.session(), joins.race());
         for (SubscribeRequest request : subscribe.requests()) {
-            Grantable grantable = examine(request, peer);
+            Grantable grantable = examine(subscribe, request, peer);
             Answer answer =
                     switch (grantable) {
                         case Refused(var code, var reason) -> new Answer(code, reason);
@@ -176,7 +176,8 @@ public final class SubscribeHandler {
         }
 
         for (SubscribeRequest request : subscribe.requests()) {
-            if (examine(request, peer) instanceof Granted(var filter) && filter.isShared()) {
+            if (examine(subscribe, request, peer) instanceof Granted(var filter)
+                    && filter.isShared()) {
                 durable.admit(filter, grantedQos(request));
             }
         }
@@ -373,7 +374,15 @@ public final class SubscribeHandler {
         return false;
     }
 
-    private Grantable examine(SubscribeRequest request, ConnectionState peer) {
+    /** Whether the group is durable, or this packet would make it so. */
+    boolean joinsDurable(Subscribe subscribe, SubscriptionFilter group) {
+        return streams.isDurable(group)
+                || new StreamSubscribe(
+                                streams, loop.index(), "", true, subscribe.userProperties(), null)
+                        .wouldDeclare(group);
+    }
+
+    private Grantable examine(Subscribe subscribe, SubscribeRequest request, ConnectionState peer) {
         SubscriptionFilter filter = SubscriptionFilter.parse(request.filter());
         if (filter == null) {
             return new Refused(
@@ -406,7 +415,8 @@ public final class SubscribeHandler {
                 && !loop.storage().canStore()) {
             return new Refused(ReasonCode.QUOTA_EXCEEDED, "the disk is nearly full");
         }
-        ClientAccess.Refusal refusal = peer.access.refusal(filter, request.qos(), session);
+        ClientAccess.Refusal refusal =
+                peer.access.refusal(peer.access.request(subscribe, filter, request.qos()), session);
         if (refusal != null) {
             return new Refused(refusal.code(), refusal.reason());
         }

@@ -1,5 +1,6 @@
 package io.rotamq.core.lifecycle;
 
+import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.Will;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ public interface ClusterSessions {
 
     /** Makes this node the owner and, without a clean start, fetches the session. */
     void acquire(
-            String clientId,
+            Identity client,
             long expiry,
             @Nullable Will will,
             boolean cleanStart,
@@ -26,7 +27,7 @@ public interface ClusterSessions {
 
     boolean isAcquiring(String clientId);
 
-    /** Writes the session's expiry and will to the registry. */
+    /** Writes the session's user, expiry and will to the registry. */
     void update(SessionEntry entry, @Nullable Will will);
 
     /** Runs {@code publish} on this shard, unless another node publishes the will. */
@@ -60,6 +61,11 @@ public interface ClusterSessions {
 
         void refused(String reason);
 
+        /** The session is {@linkplain SessionUser another user's}, and was left alone. */
+        default void denied() {
+            refused(SessionUser.REFUSAL);
+        }
+
         /** Whether a client still waits for the outcome. */
         default boolean isConnected() {
             return false;
@@ -68,7 +74,7 @@ public interface ClusterSessions {
 
     /** A session's owner record in the registry, as this node holds it. */
     interface Registration {
-        void record(long expiry, @Nullable Will will);
+        void record(String user, long expiry, @Nullable Will will);
 
         /** Runs {@code publish} on the shard, unless another node took the will from the record. */
         void claim(long expiry, Will will, WillPublisher publish);

@@ -1,5 +1,6 @@
 package io.rotamq.core.lifecycle;
 
+import io.rotamq.core.access.AccessRequest;
 import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Authenticator;
@@ -23,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,9 +40,14 @@ public final class SessionAuthorization {
     private final Meter meter;
     private final Authenticator authenticator;
     private final Authorizer authorizer;
+    private final Predicate<SubscriptionFilter> isDurable;
 
     public SessionAuthorization(
-            EventLoop loop, Authenticator authenticator, Authorizer authorizer) {
+            EventLoop loop,
+            Authenticator authenticator,
+            Authorizer authorizer,
+            Predicate<SubscriptionFilter> isDurable) {
+        this.isDurable = isDurable;
         this.loop = loop;
         this.meter = loop.meter();
         this.authenticator = authenticator;
@@ -84,17 +91,11 @@ public final class SessionAuthorization {
         }
         Map<SubscriptionFilter, Subscription> revoked = new LinkedHashMap<>();
         for (Subscription subscription : session.subscriptions()) {
+            AccessRequest.Subscribing request = requestOf(subscription);
             String reason =
                     deleted && withholdsMessages(subscription.member())
                             ? "the user no longer has access"
-                            : denial(
-                                    client,
-                                    previous,
-                                    who ->
-                                            authorizer.subscribeOrJoin(
-                                                    who,
-                                                    subscription.filter(),
-                                                    subscription.grant().qos()));
+                            : denial(client, previous, who -> authorizer.decide(who, request));
             if (reason != null
                     && !BridgeSessions.isState(client.clientId(), subscription.filter())) {
                 revoked.put(subscription.filter(), subscription);
@@ -122,6 +123,12 @@ public final class SessionAuthorization {
         LostSubscriptions.revoked(loop, entry, revoked.values());
         entry.checkOnDisconnect =
                 session.isOnline() && (entry.checkOnDisconnect || !revoked.isEmpty());
+    }
+
+    private AccessRequest.Subscribing requestOf(Subscription subscription) {
+        SubscriptionFilter filter = subscription.filter();
+        return new AccessRequest.Subscribing(
+                filter, subscription.grant().qos(), isDurable.test(filter));
     }
 
     private void checkPages(Session session, Identity client, Identity previous) {

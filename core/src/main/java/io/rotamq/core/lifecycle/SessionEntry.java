@@ -65,6 +65,11 @@ public final class SessionEntry {
         return session;
     }
 
+    /** See {@link SessionUser#of}. */
+    public String user() {
+        return SessionUser.of(session().identity());
+    }
+
     public String clientId() {
         return session.clientId();
     }

@@ -355,6 +355,11 @@ public final class SessionLifecycle {
         reauthorize(List.copyOf(entries.keySet()).iterator(), then);
     }
 
+    /** Checks one session, whose group has become durable. */
+    public void reauthorize(String clientId) {
+        reauthorize(List.of(clientId).iterator(), () -> {});
+    }
+
     private void reauthorize(Iterator<String> clientIds, Runnable then) {
         for (int work = 0; work < REAUTHORIZE_BATCH && clientIds.hasNext(); work++) {
             SessionEntry entry = entries.get(clientIds.next());

@@ -209,17 +209,7 @@ public final class WillScheduler {
         if (!authorization.admitWill(will, publisher.clientId())) {
             return null;
         }
-        CoreSettings.Protocol protocol = loop.settings().protocol();
-        Publish publish =
-                new Publish(
-                        will.topic(),
-                        will.payload(),
-                        Math.min(will.qos(), protocol.maximumQos()),
-                        will.retain() && protocol.retainAvailable(),
-                        false,
-                        0,
-                        will.messageExpiry(),
-                        will.properties());
+        Publish publish = toPublish(will);
         Identity client = Identity.offline(publisher.clientId(), will.username());
         if (will.topic().hasControlCharacters()) {
             loop.meter().event(ControlCharacterPolicy.ALLOWED, client, will.topic());
@@ -234,5 +224,25 @@ public final class WillScheduler {
             }
         }
         return result;
+    }
+
+    /** Whether a new connection's will is to be retained, and there is no room for that. */
+    public boolean cannotRetain(@Nullable Will will, String clientId) {
+        return will != null
+                && will.retain()
+                && pipeline.cannotRetainWill(toPublish(will), new Publisher(clientId));
+    }
+
+    private Publish toPublish(Will will) {
+        CoreSettings.Protocol protocol = loop.settings().protocol();
+        return new Publish(
+                will.topic(),
+                will.payload(),
+                Math.min(will.qos(), protocol.maximumQos()),
+                will.retain() && protocol.retainAvailable(),
+                false,
+                0,
+                will.messageExpiry(),
+                will.properties());
     }
 }

@@ -49,7 +49,7 @@ public enum LossCause {
             "A node could not store them.",
             "Free disk space on that node, and check its log for storage errors."),
     RETAINED_FULL(
-            "They were delivered, but there was no room to retain them.",
+            "There was no room to retain them, so they were refused or, at QoS 0, only delivered.",
             "Raise retained.max-messages or retained.max-bytes, or delete retained messages."),
     UNCERTAIN(
             "A node was lost while it may have been delivering them, and they must not be"

@@ -38,6 +38,9 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
     /** Why the write's outcome is unknown; null if it is known. */
     private @Nullable String doubt;
 
+    /** Whether the record has been another user's before. */
+    private boolean wasExcluded;
+
     private int tries = MAXIMUM_ATTEMPTS;
     private final long deadline;
 
@@ -45,6 +48,12 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
     interface Requester {
         /** The record to write over the present one, which may be absent; null to give up. */
         @Nullable OwnerRecord proposal(@Nullable OwnerRecord present);
+
+        /** Whether the record is that of another user's session. */
+        boolean isExcludedBy(OwnerRecord present);
+
+        /** The acquisition has failed for that reason, and written nothing. */
+        void excluded();
 
         /** Why the record must not be replaced yet; null if it may. */
         @Nullable String blocker(SessionOwners.@Nullable Known present);
@@ -93,6 +102,10 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
     }
 
     private void write(@Nullable OwnerRecord present, long epoch) {
+        if (present != null && requester.isExcludedBy(present)) {
+            exclude();
+            return;
+        }
         SessionOwners.Known known = present == null ? null : SessionOwners.of(present, epoch);
         boolean blocked = requester.blocker(known) != null;
         requester.waiting(blocked);
@@ -116,6 +129,18 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
                                                 present.claimed()
                                                         .and(requester.takesWill(present))));
         owners.change(clientId, written, epoch, this);
+    }
+
+    /** Looks twice, since the record of a session outlives it by one write. */
+    private void exclude() {
+        written = null;
+        if (wasExcluded) {
+            requester.excluded();
+        } else {
+            wasExcluded = true;
+            requester.waiting(true);
+            loop.schedule(RETRY_MILLIS, () -> owners.read(clientId, this));
+        }
     }
 
     @Override

@@ -10,9 +10,11 @@ import io.rotamq.core.durable.TransferRecord;
 import io.rotamq.core.lifecycle.ClusterSessions.AcquireCallback;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
+import io.rotamq.core.lifecycle.SessionUser;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.loop.Timers.Timer;
 import io.rotamq.core.migration.request.Request;
+import io.rotamq.core.port.Identity;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
@@ -277,8 +279,9 @@ final class InboundTransfers {
                 reply(request, Frame.Verdict.NOT_OWNER, 0);
                 return;
             }
+            String user = SessionUser.of(Identity.offline(clientId, snapshot.session().username()));
             owned.acquisitions.claim(
-                    clientId, snapshot.session().expiry(), this::isClaimable, this);
+                    clientId, user, snapshot.session().expiry(), this::isClaimable, this);
         }
 
         private boolean isClaimable(@Nullable OwnerRecord present) {

@@ -5,8 +5,10 @@ import io.rotamq.core.lifecycle.ClusterSessions;
 import io.rotamq.core.lifecycle.ClusterSessions.AcquireCallback;
 import io.rotamq.core.lifecycle.ClusterSessions.Registration;
 import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.lifecycle.SessionUser;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.migration.PendingAcquisitions.FetchMode;
+import io.rotamq.core.port.Identity;
 import io.rotamq.core.session.Session;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
@@ -84,11 +86,12 @@ final class OwnedSessions implements ClusterSessions {
 
     @Override
     public void acquire(
-            String clientId,
+            Identity client,
             long expiry,
             @Nullable Will will,
             boolean cleanStart,
             AcquireCallback callback) {
+        String clientId = client.clientId();
         // Refused at once: a waiting client would delay the session's record, which others await.
         String obstacle = router.cluster.replicated().admissionObstacle();
         if (obstacle != null) {
@@ -96,7 +99,8 @@ final class OwnedSessions implements ClusterSessions {
             return;
         }
         FetchMode mode = cleanStart ? FetchMode.CLEAN : FetchMode.ALL;
-        acquisitions.acquire(clientId, router.owners.record(expiry, will), mode, callback);
+        OwnerRecord wanted = router.owners.record(expiry, will).withUser(SessionUser.of(client));
+        acquisitions.acquire(clientId, wanted, mode, callback);
     }
 
     @Override
@@ -106,7 +110,7 @@ final class OwnedSessions implements ClusterSessions {
         }
         Registration registration = entry.registration();
         if (registration != null) {
-            registration.record(entry.session().expiryInterval(), will);
+            registration.record(entry.user(), entry.session().expiryInterval(), will);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.rotamq.core.migration;
 
 import io.rotamq.core.lifecycle.ClusterSessions;
+import io.rotamq.core.lifecycle.SessionUser;
 import io.rotamq.core.registry.RecordFields;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.TopicName;
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  *     null
  * @param claimed due wills whose publish may not be committed. Every derived record is without
  *     them.
+ * @param user whose session it is, as {@link SessionUser#of} says; null if an earlier release wrote
+ *     the record
  */
 record OwnerRecord(
         String node,
@@ -36,7 +39,8 @@ record OwnerRecord(
         @Nullable Replaced replaced,
         long willPublisher,
         @Nullable String source,
-        ClaimedWills claimed) {
+        ClaimedWills claimed,
+        @Nullable String user) {
     private static final String WILL = "will";
     private static final String CLAIMED = "claimed";
 
@@ -52,12 +56,35 @@ record OwnerRecord(
 
     /** A record that replaces none. */
     OwnerRecord(String node, long incarnation, long serial, long expiry, @Nullable Will will) {
-        this(node, incarnation, serial, expiry, will, null, 0, null, ClaimedWills.NONE);
+        this(node, incarnation, serial, expiry, will, null, 0, null, ClaimedWills.NONE, null);
     }
 
     OwnerRecord withClaimed(ClaimedWills wills) {
         return new OwnerRecord(
-                node, incarnation, serial, expiry, will, replaced, willPublisher, source, wills);
+                node,
+                incarnation,
+                serial,
+                expiry,
+                will,
+                replaced,
+                willPublisher,
+                source,
+                wills,
+                user);
+    }
+
+    OwnerRecord withUser(@Nullable String name) {
+        return new OwnerRecord(
+                node,
+                incarnation,
+                serial,
+                expiry,
+                will,
+                replaced,
+                willPublisher,
+                source,
+                claimed,
+                name);
     }
 
     /** Whether its will, or its lack of one, equals this. */
@@ -81,7 +108,8 @@ record OwnerRecord(
                 replaced,
                 0,
                 source,
-                ClaimedWills.NONE);
+                ClaimedWills.NONE,
+                user);
     }
 
     /** The node that has the authoritative copy of the session. */
@@ -99,7 +127,16 @@ record OwnerRecord(
 
     OwnerRecord withSource(@Nullable String holder) {
         return new OwnerRecord(
-                node, incarnation, serial, expiry, will, replaced, 0, holder, ClaimedWills.NONE);
+                node,
+                incarnation,
+                serial,
+                expiry,
+                will,
+                replaced,
+                0,
+                holder,
+                ClaimedWills.NONE,
+                user);
     }
 
     /** The record of a failed migration, which names the source again but none of its processes. */
@@ -113,7 +150,8 @@ record OwnerRecord(
                 replaced,
                 0,
                 null,
-                ClaimedWills.NONE);
+                ClaimedWills.NONE,
+                user);
     }
 
     /** This record as the replacement of one with that epoch. */
@@ -127,7 +165,8 @@ record OwnerRecord(
                 before.last(epoch),
                 0,
                 source,
-                ClaimedWills.NONE);
+                ClaimedWills.NONE,
+                user);
     }
 
     /** This record, of that epoch, after another node has removed its will to publish it. */
@@ -141,7 +180,8 @@ record OwnerRecord(
                 last(epoch),
                 other,
                 source,
-                ClaimedWills.NONE);
+                ClaimedWills.NONE,
+                user);
     }
 
     private @Nullable Replaced last(long epoch) {
@@ -203,7 +243,8 @@ record OwnerRecord(
                 replacedAt == 0 ? null : new Replaced(fields.number("replaced", 0), replacedAt),
                 fields.number("executor", 0),
                 fields.text("source"),
-                claimed(fields));
+                claimed(fields),
+                fields.text("user"));
     }
 
     private static ClaimedWills claimed(RecordFields fields) {
@@ -258,6 +299,9 @@ record OwnerRecord(
                         .with("expiry", expiry);
         if (replaced != null) {
             fields.with("replaced", replaced.serial()).with("replaced-epoch", replaced.epoch());
+        }
+        if (user != null) {
+            fields.with("user", user);
         }
         if (source != null) {
             fields.with("source", source);

@@ -35,6 +35,9 @@ final class Ownership implements Registration {
     private @Nullable ClaimListener claimListener;
     private @Nullable Will withdrawn;
 
+    /** That of the latest change, so that a later one does not bring the former user back. */
+    private @Nullable String user;
+
     /** How far the first pending change has come. */
     private enum State {
         /** No write is in flight. */
@@ -76,6 +79,7 @@ final class Ownership implements Registration {
         this.clientId = clientId;
         this.written = written.withClaimed(ClaimedWills.NONE);
         this.wills = new WillClaims(clientId, written.claimed(), owners, loop, this::holdEnded);
+        this.user = written.user();
         this.epoch = epoch;
         this.owners = owners;
         this.peers = peers;
@@ -115,8 +119,13 @@ final class Ownership implements Registration {
     }
 
     @Override
-    public void record(long expiry, @Nullable Will will) {
-        OwnerRecord wanted = written.with(expiry, will);
+    public void record(String sessionUser, long expiry, @Nullable Will will) {
+        user = sessionUser;
+        record(expiry, will);
+    }
+
+    void record(long expiry, @Nullable Will will) {
+        OwnerRecord wanted = written.with(expiry, will).withUser(user);
         if (steps.size() > 1 && steps.getLast().claim() == null) {
             steps.removeLast();
         }
@@ -149,7 +158,10 @@ final class Ownership implements Registration {
     @Override
     public void claim(long expiry, Will will, WillPublisher publish) {
         long fingerprint = written.with(expiry, will).willFingerprint();
-        add(new Step(written.with(expiry, null), wills.claim(will, fingerprint, publish)));
+        add(
+                new Step(
+                        written.with(expiry, null).withUser(user),
+                        wills.claim(will, fingerprint, publish)));
     }
 
     /** Claims and publishes a will of which the session knows nothing. */

@@ -139,6 +139,7 @@ final class OwnershipReconciler {
         } else if (owner == null || ownership == null || ownership.isLost()) {
             owned.acquisitions.claim(
                     clientId,
+                    entry.user(),
                     entry.session().expiryInterval(),
                     present -> present == null || owners.isOwn(present),
                     null);
@@ -163,6 +164,7 @@ final class OwnershipReconciler {
             } else {
                 owned.acquisitions.claim(
                         clientId,
+                        entry.user(),
                         entry.session().expiryInterval(),
                         present -> present == null || router.owners.isOwn(present),
                         null);

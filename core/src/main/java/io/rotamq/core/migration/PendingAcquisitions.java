@@ -1,6 +1,7 @@
 package io.rotamq.core.migration;
 
 import io.rotamq.core.lifecycle.ClusterSessions.AcquireCallback;
+import io.rotamq.core.lifecycle.SessionUser;
 import io.rotamq.mqtt.Will;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -93,10 +94,16 @@ final class PendingAcquisitions {
      */
     void claim(
             String clientId,
+            String user,
             long expiry,
             Predicate<@Nullable OwnerRecord> free,
             @Nullable AcquireCallback callback) {
-        new Attempt(clientId, owners.record(expiry, null), FetchMode.NOTHING, free, callback)
+        new Attempt(
+                        clientId,
+                        owners.record(expiry, null).withUser(user),
+                        FetchMode.NOTHING,
+                        free,
+                        callback)
                 .begin();
     }
 
@@ -184,15 +191,38 @@ final class PendingAcquisitions {
             if (present == null) {
                 return wanted;
             }
+            // A stored session changes its user only once the client has it: the fetch may fail.
             OwnerRecord proposed =
                     switch (mode) {
-                        case ALL, CLEAN -> wanted;
+                        case ALL, CLEAN ->
+                                present.isPersistent() ? wanted.withUser(present.user()) : wanted;
                         case NOTHING -> wanted.with(wanted.expiry(), present.will());
-                        case OFFLINE -> wanted.with(present.expiry(), present.will());
+                        case OFFLINE ->
+                                wanted.with(present.expiry(), present.will())
+                                        .withUser(present.user());
                     };
             return mode != FetchMode.NOTHING && isReplicated(present)
                     ? proposed.withSource(present.holder())
                     : proposed;
+        }
+
+        @Override
+        public boolean isExcludedBy(OwnerRecord present) {
+            String owner = present.user();
+            String user = wanted.user();
+            return mode.hasClient()
+                    && owner != null
+                    && user != null
+                    && SessionUser.excludes(owner, user);
+        }
+
+        @Override
+        public void excluded() {
+            if (first != null) {
+                first.denied();
+                first = null;
+            }
+            failed(SessionUser.REFUSAL);
         }
 
         @Override
@@ -254,7 +284,13 @@ final class PendingAcquisitions {
 
         @Override
         public void owned(Ownership ownership, @Nullable OwnerRecord before) {
-            outcome.owned(clientId, ownership, before, mode);
+            // Only the session itself can tell its user then, so it is fetched instead of ended.
+            boolean unknown = before != null && before.isPersistent() && before.user() == null;
+            outcome.owned(
+                    clientId,
+                    ownership,
+                    before,
+                    unknown && mode == FetchMode.CLEAN ? FetchMode.ALL : mode);
         }
 
         @Override

@@ -189,6 +189,7 @@ final class SupersededCopies {
         reclaiming.add(entry);
         owned.acquisitions.claim(
                 entry.clientId(),
+                entry.user(),
                 entry.session().expiryInterval(),
                 // A will in the record is published first, as that of any dead process.
                 present ->

@@ -60,6 +60,21 @@ public interface Authorizer {
         return subscribeOrJoin(client, filter);
     }
 
+    /**
+     * The same for a durable group. A worker takes jobs from the others for good, so permission to
+     * read the group's topics is not enough.
+     */
+    default Decision joinDurable(Identity client, SubscriptionFilter group, int qos) {
+        return subscribeOrJoin(client, group, qos);
+    }
+
+    /** Asks {@link #joinDurable} or {@link #subscribeOrJoin}, as the request requires. */
+    default Decision decide(Identity client, AccessRequest.Subscribing request) {
+        return request.durable()
+                ? joinDurable(client, request.filter(), request.qos())
+                : subscribeOrJoin(client, request.filter(), request.qos());
+    }
+
     /** Asked at CONNECT, and again when access changes. */
     default RateLimit rateLimit(Identity client) {
         return RateLimit.NONE;
@@ -127,6 +142,14 @@ public interface Authorizer {
          * Only {@link Authorizer#ask} can tell. It is a denial, so that other callers fail closed.
          */
         Decision ASK = new Denied("the authorization service decides on each request");
+
+        /** For a client that may only read the topics of a durable group. */
+        static Decision unnamed(SubscriptionFilter group) {
+            return new Denied(
+                    "a durable group needs an access rule that names it, such as: rotamq acl add '"
+                            + group
+                            + "' --action subscribe --user USER");
+        }
 
         record Allowed() implements Decision {}
 

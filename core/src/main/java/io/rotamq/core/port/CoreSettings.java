@@ -52,7 +52,7 @@ public record CoreSettings(
      * @param serverKeepAlive seconds that replace the client's value; 0 leaves it
      * @param maximumKeepAlive longest keep alive accepted, in seconds; 0 for no limit
      * @param clientIdPattern client identifiers that are accepted; null for all
-     * @param mergeOverlaps one copy for all matching subscriptions of a client, or one for each
+     * @param overlap one copy for all matching subscriptions of a client, or one for each
      */
     public record Protocol(
             int receiveMaximum,
@@ -67,9 +67,25 @@ public record CoreSettings(
             int maximumKeepAlive,
             @Nullable String responseInformation,
             @Nullable Pattern clientIdPattern,
-            boolean mergeOverlaps) {
+            Overlap overlap) {
         public static final Protocol DEFAULTS =
-                new Protocol(100, 1 << 20, 32, 16, 2, true, true, true, 0, 0, null, null, true);
+                new Protocol(
+                        100, 1 << 20, 32, 16, 2, true, true, true, 0, 0, null, null, Overlap.AUTO);
+    }
+
+    /** How many copies of a message a client gets that several of its subscriptions match. */
+    public enum Overlap {
+        /** One, unless it would have several identifiers, which some clients cannot take. */
+        AUTO,
+        /** One, at the highest QoS, with all subscription identifiers. */
+        MERGE,
+        /** One for each subscription. */
+        SEPARATE;
+
+        /** Whether subscriptions that have so many identifiers between them share one copy. */
+        public boolean merges(int identifiers) {
+            return this == MERGE || (this == AUTO && identifiers <= 1);
+        }
     }
 
     /**
@@ -124,7 +140,7 @@ public record CoreSettings(
      * @param refuseControlCharacters in topics and names
      */
     public record Tolerance(boolean slowOnOverrun, boolean refuseControlCharacters) {
-        public static final Tolerance DEFAULTS = new Tolerance(false, false);
+        public static final Tolerance DEFAULTS = new Tolerance(false, true);
     }
 
     /**

@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies {@code mqtt.control-characters: refuse} (MQTT 5 §5.4.9). */
 public final class ControlCharacterPolicy {
-    public static final String REASON = "control characters are refused (mqtt.control-characters)";
+    public static final String REASON =
+            "control characters are refused (mqtt.control-characters): remove any tab or line"
+                + " break";
 
     /** Logged for such a topic while the policy is {@code allow}. */
     public static final EventType ALLOWED = EventType.warning("control_characters");

@@ -44,6 +44,15 @@ public final class Persistence {
         return commit;
     }
 
+    /** Whether the acknowledgement would promise a retained message that there is no room for. */
+    boolean cannotRetain(Message message) {
+        return message.publish().retain() && !retained.admits(message);
+    }
+
+    boolean cannotRetainWill(Message will) {
+        return will.publish().retain() && !retained.admitsWill(will);
+    }
+
     /** Null without a store. */
     @Nullable PendingCommit begin(Message message, long posted) {
         return messageStore == null

@@ -47,6 +47,8 @@ public final class PublishPipeline {
     private enum Source {
         BROKER,
         CLIENT,
+        /** Nobody can be refused now. A will was admitted with its CONNECT. */
+        UNACKNOWLEDGED,
         /** Also stored as a delayed message. */
         DELAYED
     }
@@ -78,13 +80,18 @@ public final class PublishPipeline {
     }
 
     PublishResult publish(Publish publish, Publisher publisher, @Nullable AppendWatcher watcher) {
+        return publish(publish, publisher, watcher, Source.BROKER);
+    }
+
+    private PublishResult publish(
+            Publish publish, Publisher publisher, @Nullable AppendWatcher watcher, Source source) {
         if (DelayedTopic.isDelayed(publish.topic())) {
             return delay(publish, publisher, isMatched(publish.topic()), null);
         }
         // Match first: admission depends on who would have to queue the message.
         Stream[] captures = streams.matchAll(publish.topic());
         Routes.Match live = liveRoutes(matches.match(publish.topic()), captures);
-        return publish(live, captures, watcher, publish, publisher, Source.BROKER, null);
+        return publish(live, captures, watcher, publish, publisher, source, null);
     }
 
     /**
@@ -242,6 +249,11 @@ public final class PublishPipeline {
                 fanOut.isFull(storedCopies)
                         ? Refused.PEER_QUEUE_FULL
                         : admit(match, message, captures, mustStore);
+        if (refused == null
+                && source != Source.UNACKNOWLEDGED
+                && persistence.cannotRetain(message)) {
+            refused = Refused.RETAINED_FULL;
+        }
         if (loop.meter().tracer().watches(message, null)) {
             PublishTrace.published(
                     loop.meter().tracer(),
@@ -271,7 +283,7 @@ public final class PublishPipeline {
             return Accepted.of(false, List.of(), commit, null);
         }
         fanOut.toShards(match, message, posted);
-        fanOut.toPeers(match, message, source != Source.BROKER && source != Source.DELAYED);
+        fanOut.toPeers(match, message, source == Source.CLIENT);
         List<Backpressure> brakes = fanOut.toGroups(match, message, commit != null);
         PendingRemoteAck remoteAcks = fanOut.finish();
 
@@ -319,7 +331,7 @@ public final class PublishPipeline {
 
     /** Publishes a message that needs no acknowledgement, such as a will. */
     public PublishResult publishUnacknowledged(Publish publish, Publisher publisher) {
-        return submitted(publish(publish, publisher));
+        return submitted(publish(publish, publisher, null, Source.UNACKNOWLEDGED));
     }
 
     /**
@@ -330,7 +342,7 @@ public final class PublishPipeline {
         Routes.Match all = matches.match(will.topic());
         Routes.Match plain = new Routes.Match(all.shards(), all.peers(), NO_ROUTES.groups());
         PublishResult result =
-                publish(plain, NO_STREAMS, null, will, publisher, Source.BROKER, null);
+                publish(plain, NO_STREAMS, null, will, publisher, Source.UNACKNOWLEDGED, null);
         if (result instanceof Refused) {
             Publish unstored =
                     new Publish(
@@ -342,7 +354,15 @@ public final class PublishPipeline {
                             0,
                             will.messageExpiry(),
                             will.properties());
-            result = publish(plain, NO_STREAMS, null, unstored, publisher, Source.BROKER, null);
+            result =
+                    publish(
+                            plain,
+                            NO_STREAMS,
+                            null,
+                            unstored,
+                            publisher,
+                            Source.UNACKNOWLEDGED,
+                            null);
         }
         return submitted(result);
     }
@@ -386,6 +406,12 @@ public final class PublishPipeline {
         commit.submit();
     }
 
+    /** Whether a CONNECT must be refused for this will. A delayed one waits for room instead. */
+    public boolean cannotRetainWill(Publish will, Publisher publisher) {
+        return !DelayedTopic.isDelayed(will.topic())
+                && persistence.cannotRetainWill(new Message(will, publisher, 0, 0));
+    }
+
     /** Whether a publish to the topic would be refused for lack of memory. */
     public boolean isExhausted(TopicName topic, int qos) {
         return qos > 0 && admission.isExhausted(matches.match(topic), topic);
@@ -401,6 +427,9 @@ public final class PublishPipeline {
             return delayed.seemsFull()
                     ? Refused.DELAY_FULL
                     : admission.decide(NO_ROUTES, message, true, false);
+        }
+        if (persistence.cannotRetain(message)) {
+            return Refused.RETAINED_FULL;
         }
         return admission.decide(
                 matches.match(message.topic()),

@@ -112,6 +112,10 @@ public sealed interface PublishResult {
         STREAM_FULL(
                 DropReason.STREAM_LIMIT,
                 "its stream holds as many waiting messages, or ids, as it may"),
+        RETAINED_FULL(
+                DropReason.RETAINED_FULL,
+                "there is no room to retain it: delete retained messages, or raise"
+                        + " retained.max-messages or retained.max-bytes"),
         DELAY_MALFORMED(
                 DropReason.NOT_DELAYED,
                 "a delayed topic is $delayed/SECONDS/TOPIC, with 0 to "

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides who may publish to a topic. */
 public final class TopicPermissions {
-    static final String RESERVED_TOPIC = "topics of the broker cannot be published to";
+    public static final String RESERVED_TOPIC = "topics of the broker cannot be published to";
 
     private static final List<String> RESERVED = List.of("$SYS", "$share", "$queue");
 

@@ -24,9 +24,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** The node's retained messages within their bounds; shared by all shards. */
+/**
+ * The node's retained messages within their bounds; shared by all shards.
+ *
+ * <p>A QoS 1 or 2 message is checked before its publisher is answered, and a will at its CONNECT.
+ * What was admitted is kept, even if other shards or nodes have taken the room since.
+ */
 public final class RetainedStore {
     private static final int DEFERRED_BYTES_PER_CALL = 1 << 20;
+
+    /** What cannot be refused any more may exceed the limits by this part of them. */
+    private static final int RESERVE_DIVISOR = 4;
 
     private final RetainedMessages<Message> messages;
     private final CoreSettings.Limits limits;
@@ -76,9 +84,9 @@ public final class RetainedStore {
     /**
      * A publish with RETAIN; with an empty payload it only removes [MQTT-3.3.1-6] [MQTT-3.3.1-7].
      */
-    private Decision decide(Message message, @Nullable Version version) {
+    private Decision decide(Message message, @Nullable Version version, boolean own) {
         boolean removes = message.publish().payload().length == 0;
-        boolean kept = !removes && hasRoomFor(message);
+        boolean kept = !removes && keeps(message, own);
         State state = kept ? State.PRESENT : removes ? State.REMOVED : State.MISSING;
         Stamp stamp =
                 version == null
@@ -141,7 +149,7 @@ public final class RetainedStore {
 
     /** Retains the message without replicating it; false if there is no room for it. */
     synchronized boolean put(Message message, @Nullable MessageStore messageStore) {
-        Decision decision = decide(message, null);
+        Decision decision = decide(message, null, true);
         execute(decision.change(), messageStore);
         flush(messageStore);
         return decision.reply() == Outcome.APPLIED;
@@ -175,15 +183,26 @@ public final class RetainedStore {
         return Objects.requireNonNull(versions);
     }
 
-    /** Applies a change from any node. The newest version wins, whatever the order of arrival. */
+    /** Applies a change that this node has admitted. */
+    synchronized Outcome applyOwn(
+            Message message, Version version, @Nullable MessageStore messageStore) {
+        return apply(message, version, true, messageStore);
+    }
+
+    /** Applies another node's change. The newest version wins, whatever the order of arrival. */
     synchronized Outcome apply(
             Message message, Version version, @Nullable MessageStore messageStore) {
+        return apply(message, version, false, messageStore);
+    }
+
+    private Outcome apply(
+            Message message, Version version, boolean own, @Nullable MessageStore messageStore) {
         String topic = message.topic().toString();
         boolean removes = message.publish().payload().length == 0;
         if (!versions().isNewer(topic, version, !removes)) {
             return Outcome.STALE;
         }
-        Decision decision = decide(message, version);
+        Decision decision = decide(message, version, own);
         execute(decision.change(), messageStore);
         evictTombstones(messageStore);
         flush(messageStore);
@@ -271,11 +290,51 @@ public final class RetainedStore {
                 stored.since());
     }
 
-    private boolean hasRoomFor(Message message) {
+    /**
+     * Whether a publish with RETAIN may go on. At QoS 0 nothing is promised [MQTT-3.3.1-7], and
+     * neither is it with a limit of 0, so such a message is at least delivered.
+     */
+    boolean admits(Message message) {
+        return message.qos() == 0
+                || message.publish().payload().length == 0
+                || isOff()
+                || hasRoomFor(message, false);
+    }
+
+    /** A device whose topic has a message is not locked out because its will is a bit longer. */
+    boolean admitsWill(Message will) {
+        return admits(will) || (messages.get(will.topic()) != null && hasRoomFor(will, true));
+    }
+
+    /** Another node may have higher limits, so its messages get no more than the reserve. */
+    private boolean keeps(Message message, boolean own) {
+        boolean promised = message.qos() > 0;
+        return !isOff() && ((promised && own) || hasRoomFor(message, promised));
+    }
+
+    private boolean isOff() {
+        return limits.retainedMessages() == 0 || limits.retainedBytes() == 0;
+    }
+
+    private boolean hasRoomFor(Message message, boolean withReserve) {
         Message before = messages.get(message.topic());
-        long freed = before == null ? 0 : before.size();
-        return (before != null || messages.size() < limits.retainedMessages())
-                && bytes.get() - freed + message.size() <= limits.retainedBytes();
+        long growth = message.size() - (before == null ? 0 : before.size());
+        return (before != null || messages.size() < bound(limits.retainedMessages(), withReserve))
+                && (growth <= 0
+                        || bytes.get() + growth <= bound(limits.retainedBytes(), withReserve));
+    }
+
+    private static long bound(long limit, boolean withReserve) {
+        return withReserve ? limit + limit / RESERVE_DIVISOR : limit;
+    }
+
+    /** The part of the nearer limit that is used; 0 if a limit of 0 lets nothing be retained. */
+    public double usage() {
+        return isOff()
+                ? 0
+                : Math.max(
+                        (double) messages.size() / limits.retainedMessages(),
+                        (double) bytes.get() / limits.retainedBytes());
     }
 
     public Replay<Message> matching(TopicFilter filter) {

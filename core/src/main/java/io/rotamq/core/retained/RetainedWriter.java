@@ -30,6 +30,16 @@ public final class RetainedWriter {
         this.replication = replication;
     }
 
+    /** See {@link RetainedStore#admits}. */
+    public boolean admits(Message message) {
+        return store.admits(message);
+    }
+
+    /** See {@link RetainedStore#admitsWill}. */
+    public boolean admitsWill(Message will) {
+        return store.admitsWill(will);
+    }
+
     /** A publish with RETAIN at this node. The broker's own topics are not stored or replicated. */
     public void publish(Message message) {
         boolean internal = message.publisher().clientId().isEmpty();
@@ -39,7 +49,7 @@ public final class RetainedWriter {
             // In one step, so that another node's change is either older or seen to replace this.
             synchronized (store) {
                 version = store.nextVersion();
-                outcome = store.apply(message, version, loop.storage().messageStore());
+                outcome = store.applyOwn(message, version, loop.storage().messageStore());
             }
             countIfFull(outcome, message);
             replication.broadcast(Frame.Retained.of(message, version, loop.now()));

@@ -5,6 +5,7 @@ import io.rotamq.core.index.Ranks;
 import io.rotamq.core.index.TopicCache;
 import io.rotamq.core.index.TopicTrie;
 import io.rotamq.core.port.Authorizer;
+import io.rotamq.core.port.CoreSettings.Overlap;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
@@ -17,8 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,18 +33,18 @@ public final class NonSharedSubscriptionIndex {
     private final TopicCache<NonSharedSubscriber[]> cache = new TopicCache<>();
     private final Routes routes;
     private final int shard;
-    private final boolean merge;
+    private final Overlap overlap;
 
     /** Null unless the ACL applies to each delivery. */
     private final @Nullable Authorizer deliveryAcl;
 
     public NonSharedSubscriptionIndex(
-            Routes routes, int shard, boolean merge, long seed, Authorizer authorizer) {
+            Routes routes, int shard, Overlap overlap, long seed, Authorizer authorizer) {
         this.deliveryAcl = authorizer.filtersDeliveries() ? authorizer : null;
         this.trie = new TopicTrie<>(seed);
         this.routes = routes;
         this.shard = shard;
-        this.merge = merge;
+        this.overlap = overlap;
     }
 
     /** Delivers a message to every session that has a matching non-shared subscription. */
@@ -170,22 +169,28 @@ public final class NonSharedSubscriptionIndex {
         return targets;
     }
 
-    /** A bridge forwards a message once, whatever the setting. */
     private NonSharedSubscriber[] overlapping(List<Subscription> matching) {
-        if (merge) {
-            return merged(matching);
+        Map<Session, List<Subscription>> bySession = new LinkedHashMap<>();
+        for (Subscription s : matching) {
+            bySession.computeIfAbsent(s.session(), session -> new ArrayList<>(2)).add(s);
         }
-        Map<Boolean, List<Subscription>> ofBridge =
-                matching.stream()
-                        .collect(
-                                Collectors.partitioningBy(
-                                        each ->
-                                                BridgeSessions.isBridge(
-                                                        each.session().clientId())));
-        return Stream.concat(
-                        Arrays.stream(separate(ofBridge.getOrDefault(false, List.of()))),
-                        Arrays.stream(merged(ofBridge.getOrDefault(true, List.of()))))
-                .toArray(NonSharedSubscriber[]::new);
+        List<NonSharedSubscriber> targets = new ArrayList<>(bySession.size());
+        bySession.forEach(
+                (session, parts) -> {
+                    if (merges(session, parts)) {
+                        targets.add(target(session, parts));
+                    } else {
+                        parts.forEach(part -> targets.add(single(part)));
+                    }
+                });
+        return targets.toArray(NonSharedSubscriber[]::new);
+    }
+
+    /** A bridge forwards a message once, whatever the setting. */
+    private boolean merges(Session session, List<Subscription> parts) {
+        return BridgeSessions.isBridge(session.clientId())
+                || overlap.merges(
+                        parts.stream().mapToInt(part -> part.grant().identifiers().length).sum());
     }
 
     private static NonSharedSubscriber[] separate(List<Subscription> matching) {
@@ -200,16 +205,6 @@ public final class NonSharedSubscriptionIndex {
         Grant grant = subscription.grant();
         return new NonSharedSubscriber(
                 subscription.session(), grant, grant.noLocal() ? null : grant);
-    }
-
-    private static NonSharedSubscriber[] merged(List<Subscription> matching) {
-        Map<Session, List<Subscription>> bySession = new LinkedHashMap<>();
-        for (Subscription s : matching) {
-            bySession.computeIfAbsent(s.session(), session -> new ArrayList<>(2)).add(s);
-        }
-        return bySession.entrySet().stream()
-                .map(entry -> target(entry.getKey(), entry.getValue()))
-                .toArray(NonSharedSubscriber[]::new);
     }
 
     private static NonSharedSubscriber target(Session session, List<Subscription> parts) {

@@ -241,6 +241,11 @@ public final class StreamSubscribe {
         }
     }
 
+    /** Whether the packet asks to create this group as a durable one. */
+    public boolean wouldDeclare(SubscriptionFilter group) {
+        return !properties.isEmpty() && declares(likeliestStream(group).orElse(null));
+    }
+
     /** Whether a declaration awaits its commit. */
     public boolean isDeclaring() {
         return uncommitted > 0;

@@ -167,6 +167,13 @@ public final class Streams {
         return catalog;
     }
 
+    /** Whether it is a durable group's filter, or one that such a group changes to or from. */
+    public boolean isDurable(SubscriptionFilter filter) {
+        Catalog now = catalog;
+        return filter.isShared()
+                && (now.serving(filter).isPresent() || now.reserving(filter).isPresent());
+    }
+
     /**
      * Creates, updates and deletes streams and subscriptions, all or none. The callback follows the
      * commit.
@@ -418,7 +425,11 @@ public final class Streams {
         }
         running = byId;
         index = topics.size() == 0 ? null : topics;
+        Catalog before = catalog;
         catalog = next;
+        next.streams().stream()
+                .flatMap(stream -> before.missing(stream).stream())
+                .forEach(added -> host.becameDurable(added.group()));
     }
 
     private SubscriptionDefinition subscription(String name, SubscriptionFilter group)

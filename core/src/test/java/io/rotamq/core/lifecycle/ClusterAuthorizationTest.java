@@ -89,6 +89,7 @@ class ClusterAuthorizationTest {
         ClusterClient admin = connect("n3", "admin", "admin", null).subscribe(GROUP, 1);
         // It never acknowledges, so every job has to reach the admin in the end.
         ClusterClient worker = connect("n1", "w", "north", null).stuck();
+        List<ClusterClient> connections = new ArrayList<>(List.of(worker));
         List<String> jobs = new ArrayList<>();
         for (int step = 0; step < 60; step++) {
             switch (random.nextInt(9)) {
@@ -98,6 +99,7 @@ class ClusterAuthorizationTest {
                                     .stuck();
                     worker.username = random.nextInt(3) == 0 ? "south" : "north";
                     worker.connect(2, 3_600);
+                    connections.add(worker);
                 }
                 case 2, 3 -> worker.subscribe(GROUP, 1).subscribe("plain", 2);
                 case 4 -> worker.drop();
@@ -115,7 +117,8 @@ class ClusterAuthorizationTest {
             }
         }
         setNorthAllowed(false);
-        worker.drop();
+        // A connection outlives the attempt of another user.
+        connections.forEach(ClusterClient::drop);
         world.pass(2_000);
 
         assertThat(admin.news()).containsExactlyInAnyOrderElementsOf(jobs);

@@ -9,6 +9,7 @@ import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.charset.StandardCharsets;
@@ -221,8 +222,9 @@ class ClusterWillTest {
 
     @Test
     void aWillThatNoPeerCouldPublishIsRefused() {
-        Will huge =
-                new Will(TopicName.of("w"), new byte[60_000], 1, false, 0, -1, new byte[80_000]);
+        byte[] properties =
+                UserProperties.append(new byte[0], "n".repeat(40_000), "v".repeat(40_000));
+        Will huge = new Will(TopicName.of("w"), new byte[60_000], 1, false, 0, -1, properties);
 
         ClusterClient a =
                 new ClusterClient(world.box("n1").node, 0, "a").connect(100, 0, true, huge);

@@ -57,7 +57,8 @@ class PagedLoginChangeTest {
         world.authorizer = new RuleAndService();
         List.of("n1", "n2").forEach(world::start);
         world.pass(1_100);
-        alice = connect("n1", "alice");
+        // Only a session without a user can be resumed by another.
+        alice = connect("n1", "");
         for (String topic : List.of("open", "private")) {
             alice.subscribe(topic, 1);
             world.pass(100);
@@ -80,7 +81,7 @@ class PagedLoginChangeTest {
 
     private ClusterClient connect(String node, String user) {
         ClusterClient client = new ClusterClient(world.box(node).node, 0, "device").stuck();
-        client.username = user;
+        client.username = user.isEmpty() ? null : user;
         client.connect(1, 3_600);
         world.pass(500);
         return client;
@@ -136,6 +137,6 @@ class PagedLoginChangeTest {
         world.settle();
         restart("n1");
 
-        assertThat(drain("n2", "alice")).isEqualTo(payloads("open", "private"));
+        assertThat(drain("n2", "")).isEqualTo(payloads("open", "private"));
     }
 }

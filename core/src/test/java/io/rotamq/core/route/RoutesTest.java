@@ -7,6 +7,7 @@ import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.budget.SessionMemory;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.CoreSettings;
+import io.rotamq.core.port.CoreSettings.Overlap;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.SharingSettings;
 import io.rotamq.core.session.NonSharedSubscriptionIndex;
@@ -32,7 +33,7 @@ class RoutesTest {
 
     private final Routes routes = new Routes(SharingSettings.DEFAULTS, 2, 3);
     private final NonSharedSubscriptionIndex plain =
-            new NonSharedSubscriptionIndex(routes, 1, true, 3, Authorizer.ALLOW_ALL);
+            new NonSharedSubscriptionIndex(routes, 1, Overlap.MERGE, 3, Authorizer.ALLOW_ALL);
     private final MemoryBudget memory = new MemoryBudget(1 << 20);
     private final Session session =
             new Session(

@@ -180,7 +180,8 @@ class SendQueueTest {
                         "client",
                         port,
                         routes,
-                        new NonSharedSubscriptionIndex(routes, 1, true, 3, Authorizer.ALLOW_ALL),
+                        new NonSharedSubscriptionIndex(
+                                routes, 1, CoreSettings.Overlap.AUTO, 3, Authorizer.ALLOW_ALL),
                         SessionMemory.restored("client", new MemoryBudget(0)));
         session.state().connected(60, null);
         return session.state().queue;

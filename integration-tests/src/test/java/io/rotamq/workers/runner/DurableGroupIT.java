@@ -54,7 +54,9 @@ class DurableGroupIT {
 
     @BeforeAll
     static void start() {
-        brokers = TrialBrokers.standalone(data, "mqtt.receive-maximum=2");
+        brokers =
+                TrialBrokers.standalone(
+                        data, "mqtt.receive-maximum=2", "mqtt.control-characters=allow");
     }
 
     @Test

@@ -48,7 +48,7 @@ class ReplyIT {
 
     @BeforeAll
     static void start() {
-        brokers = TrialBrokers.standalone(data);
+        brokers = TrialBrokers.standalone(data, "mqtt.control-characters=allow");
     }
 
     @Test

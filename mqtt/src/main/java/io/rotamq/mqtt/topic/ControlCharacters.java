@@ -19,7 +19,14 @@ public final class ControlCharacters {
     private ControlCharacters() {}
 
     public static boolean occurIn(String text) {
-        return text.codePoints().anyMatch(ControlCharacters::isDisallowed);
+        for (int at = 0; at < text.length(); ) {
+            int codePoint = text.codePointAt(at);
+            if (isDisallowed(codePoint)) {
+                return true;
+            }
+            at += Character.charCount(codePoint);
+        }
+        return false;
     }
 
     /** Checks well-formed UTF-8 without allocating. */

@@ -25,7 +25,7 @@ final class ExplanationView {
 
     private static final String SEVERAL_IDENTIFIERS =
             "; Node-RED 4 and libmosquitto 2.0.11 cannot take several identifiers, so they need"
-                    + " subscriptions.overlap: separate";
+                    + " subscriptions.overlap: auto";
 
     private final ExplainQuery query;
     private final Answers<NodeExplanation> answers;

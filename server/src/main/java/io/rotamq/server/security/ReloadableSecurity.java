@@ -308,6 +308,11 @@ public final class ReloadableSecurity
     }
 
     @Override
+    public Decision joinDurable(Identity client, SubscriptionFilter group, int qos) {
+        return current.authorizer().joinDurable(client, group, qos);
+    }
+
+    @Override
     public RateLimit rateLimit(Identity client) {
         return settings().rates().limitOf(client.username());
     }

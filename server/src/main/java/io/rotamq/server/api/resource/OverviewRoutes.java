@@ -19,6 +19,7 @@ import io.rotamq.server.status.AdmissionStatus;
 import io.rotamq.server.status.DrainStatus;
 import io.rotamq.server.status.Membership;
 import io.rotamq.server.status.RebalanceStatus;
+import io.rotamq.server.status.RetainedStatus;
 import io.rotamq.server.tls.NodeCertificates;
 import java.time.Duration;
 import java.util.Collection;
@@ -73,7 +74,8 @@ public final class OverviewRoutes implements ApiModule {
             @Nullable List<NodeCertificates.Status> certificates,
             @Nullable DrainStatus drain,
             @Nullable RebalanceStatus rebalance,
-            @Nullable List<AdmissionStatus> admission) {}
+            @Nullable List<AdmissionStatus> admission,
+            @Nullable RetainedStatus retained) {}
 
     record Login(String name, String role, boolean tokens, String node, String version) {}
 
@@ -209,6 +211,7 @@ public final class OverviewRoutes implements ApiModule {
                 monitor.certificates(),
                 connects.drain().get(),
                 connects.rebalance().get(),
-                AdmissionStatus.of(connects.admission()));
+                AdmissionStatus.of(connects.admission()),
+                RetainedStatus.of(node));
     }
 }

@@ -3,6 +3,7 @@ package io.rotamq.server.security.acl;
 import io.rotamq.config.settings.SecuritySettings.AclRule;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Identity;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
@@ -58,6 +59,11 @@ public final class AccessRules implements Authorizer {
     @Override
     public Decision join(Identity client, String shareName, TopicFilter filter) {
         return rulesFor(client).subscribe(shareName, filter);
+    }
+
+    @Override
+    public Decision joinDurable(Identity client, SubscriptionFilter group, int qos) {
+        return rulesFor(client).joinDurable(group);
     }
 
     @Override

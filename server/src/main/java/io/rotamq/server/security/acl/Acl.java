@@ -57,6 +57,11 @@ public record Acl(List<AclRule> ofFile, List<RuntimeRule> runtime, boolean denie
         return rulesOf(client).ruleForSubscribe(filter.shareName(), filter.filter());
     }
 
+    /** The same, for joining a durable group. */
+    public int ruleForDurable(Identity client, SubscriptionFilter group) {
+        return rulesOf(client).ruleForDurable(group);
+    }
+
     private ClientRules rulesOf(Identity client) {
         List<AclRule> rules = rules();
         return ClientRules.of(rules, IntStream.range(0, rules.size()).boxed().toList(), client);

@@ -7,6 +7,7 @@ import io.rotamq.config.settings.SecuritySettings.Permission;
 import io.rotamq.core.port.Authorizer.Decision;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.topic.SharePattern;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.mqtt.topic.TopicPattern;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** The ACL rules that apply to one client, with the placeholders filled in. */
 final class ClientRules {
     private static final Decision NO_RULE = new Decision.Denied("no rule allows it");
+    private static final TopicPattern EVERYTHING = TopicPattern.of("#");
     private static final int MAX_CACHED_TOPIC_BYTES = 256;
 
     private final Identity client;
@@ -39,6 +41,11 @@ final class ClientRules {
 
     private record SubscribeRule(
             @Nullable SharePattern share, TopicPattern topics, Decision decision, int number) {
+        /** Whether it is about this group by name, or about everything. */
+        boolean names(String shareName, TopicPattern asked) {
+            return share == null ? topics.equals(EVERYTHING) : appliesTo(shareName, asked);
+        }
+
         boolean allows() {
             return decision instanceof Decision.Allowed;
         }
@@ -131,6 +138,35 @@ final class ClientRules {
     Decision subscribe(@Nullable String shareName, TopicFilter filter) {
         SubscribeRule rule = firstMatch(shareName, filter);
         return rule == null ? NO_RULE : rule.decision();
+    }
+
+    /** Besides the topics, a durable group needs a rule on {@code $share/…} or on {@code #}. */
+    Decision joinDurable(SubscriptionFilter group) {
+        Decision reading = subscribe(group.shareName(), group.filter());
+        if (reading instanceof Decision.Denied) {
+            return reading;
+        }
+        SubscribeRule rule = firstNaming(group);
+        return rule != null && (rule.allows() || rule.share() != null)
+                ? rule.decision()
+                : Decision.unnamed(group);
+    }
+
+    int ruleForDurable(SubscriptionFilter group) {
+        SubscribeRule rule = firstMatch(group.shareName(), group.filter());
+        if (rule != null && rule.allows()) {
+            rule = firstNaming(group);
+        }
+        return rule == null ? 0 : rule.number();
+    }
+
+    private @Nullable SubscribeRule firstNaming(SubscriptionFilter group) {
+        String shareName = String.valueOf(group.shareName());
+        TopicPattern asked = TopicPattern.of(group.filter().toString());
+        return subscribeRules.stream()
+                .filter(rule -> rule.names(shareName, asked))
+                .findFirst()
+                .orElse(null);
     }
 
     int ruleForSubscribe(@Nullable String shareName, TopicFilter filter) {

@@ -14,8 +14,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who the access rules let work for a group. The broker does not know a group's workers while they
- * are offline, so this tries one client for each user and client pattern that a rule names.
+ * Who the access rules let work for a durable group. The broker does not know a group's workers
+ * while they are offline, so this tries one client for each user and client pattern that a rule
+ * names.
  */
 public final class WorkerAccess {
     private static final String ANY = Glob.ANY.pattern();
@@ -49,7 +50,7 @@ public final class WorkerAccess {
     }
 
     public boolean allows(Client client, SubscriptionFilter group) {
-        return authorizer.join(identity(client), String.valueOf(group.shareName()), group.filter())
+        return authorizer.joinDurable(identity(client), group, 1)
                 instanceof Authorizer.Decision.Allowed;
     }
 

@@ -12,6 +12,7 @@ import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.config.settings.SecuritySettings.AclRule;
 import io.rotamq.formats.text.Tokens;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.security.ReloadableSecurity;
 import io.rotamq.server.security.acl.Acl;
 import io.rotamq.server.security.acl.RuntimeRule;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
@@ -44,8 +46,13 @@ public final class AclRoutes implements ApiModule {
 
     private final AccessChanges changes;
     private final ReloadableSecurity security;
+    private final Predicate<SubscriptionFilter> isDurable;
 
-    public AclRoutes(AccessChanges changes, ReloadableSecurity security) {
+    public AclRoutes(
+            AccessChanges changes,
+            ReloadableSecurity security,
+            Predicate<SubscriptionFilter> isDurable) {
+        this.isDurable = isDurable;
         this.changes = changes;
         this.security = security;
     }
@@ -57,7 +64,7 @@ public final class AclRoutes implements ApiModule {
                 Route.post(PATH, this::add),
                 Route.patch(PATH, new AclUpdate(changes, security)),
                 Route.delete(PATH, this::remove),
-                Route.get(PATH + "/test", new AclTestHandler(security)));
+                Route.get(PATH + "/test", new AclTestHandler(security, isDurable)));
     }
 
     @Override

@@ -16,11 +16,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Says which ACL rule decides on a publish or a subscription, and what else could decide. */
-record AclTestHandler(ReloadableSecurity security) implements Route.Handler {
+record AclTestHandler(ReloadableSecurity security, Predicate<SubscriptionFilter> isDurable)
+        implements Route.Handler {
 
     @Override
     public ObjectNode handle(ApiRequest request) throws ApiException {
@@ -38,12 +40,15 @@ record AclTestHandler(ReloadableSecurity security) implements Route.Handler {
         int number =
                 publishes
                         ? acl.ruleForPublish(client, topicName(topic))
-                        : acl.ruleForSubscribe(client, filter(topic));
+                        : ruleForSubscribe(acl, client, filter(topic));
         boolean allowed =
                 number == 0
                         ? !acl.denies()
                         : acl.rules().get(number - 1).permission() == Permission.ALLOW;
         List<String> notes = notes(client, !publishes && !filter(topic).isShared());
+        if (!allowed && !publishes && isDurable.test(filter(topic))) {
+            notes.add("the group is durable, so it needs a rule on $share/… or on #");
+        }
         if (clientId == null && acl.rules().stream().anyMatch(AclTestHandler::usesClientId)) {
             notes.add(
                     "some rules depend on the client identifier; this assumes "
@@ -55,6 +60,12 @@ record AclTestHandler(ReloadableSecurity security) implements Route.Handler {
                 .put("reason", reason(acl, number, allowed))
                 .putPOJO("rule", number == 0 ? null : AclRoutes.view(acl, number))
                 .putPOJO("warnings", notes);
+    }
+
+    private int ruleForSubscribe(Acl acl, Identity client, SubscriptionFilter filter) {
+        return isDurable.test(filter)
+                ? acl.ruleForDurable(client, filter)
+                : acl.ruleForSubscribe(client, filter);
     }
 
     private static boolean usesClientId(SecuritySettings.AclRule rule) {

@@ -95,6 +95,22 @@ public final class AuthorizerChain implements Authorizer {
     }
 
     @Override
+    public Decision joinDurable(Identity client, SubscriptionFilter group, int qos) {
+        LoginRules rules = rulesOf(client);
+        Decision first = beforeAcl(rules, rules == null ? null : rules.joinDurable(group, qos));
+        Decision decision = first != null ? first : acl.joinDurable(client, group, qos);
+        boolean onlyReads =
+                decision instanceof Decision.Denied
+                        && !decision.equals(Decision.ASK)
+                        && rules != null
+                        && rules.subscribe(group.filter(), qos) instanceof Decision.Allowed;
+        return onlyReads
+                ? new Decision.Denied(
+                        "a durable group needs a rule of the login that allows " + group)
+                : decision;
+    }
+
+    @Override
     public Decision receive(Identity client, TopicName topic) {
         if (client.grant().rules() != null || hook != null) {
             TopicFilter exact = Objects.requireNonNull(TopicFilter.parse(topic.toString()));
@@ -186,8 +202,7 @@ public final class AuthorizerChain implements Authorizer {
         }
         return switch (request) {
             case AccessRequest.Publishing publish -> acl.publish(client, publish.topic());
-            case AccessRequest.Subscribing subscribe ->
-                    acl.subscribeOrJoin(client, subscribe.filter());
+            case AccessRequest.Subscribing subscribe -> acl.decide(client, subscribe);
         };
     }
 

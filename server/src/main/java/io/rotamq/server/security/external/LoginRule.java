@@ -2,6 +2,8 @@ package io.rotamq.server.security.external;
 
 import io.rotamq.core.port.Authorizer.Decision;
 import io.rotamq.core.port.Identity;
+import io.rotamq.mqtt.topic.SharePattern;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.mqtt.topic.TopicPattern;
@@ -238,11 +240,38 @@ record LoginRule(
         return allows() ? own.covers(other) : own.overlaps(other);
     }
 
+    /** Whether it is about this group by name, or about everything. */
+    boolean names(SubscriptionFilter group, int qos) {
+        TopicFilter filter = topics.filter();
+        if (filter == null || !subscribes || !appliesTo(qos)) {
+            return false;
+        }
+        if (topics.literal()) {
+            return filter.toString().equals(group.toString());
+        }
+        SharePattern share = SharePattern.parse(filter.toString());
+        if (share == null) {
+            return filter.toString().equals("#");
+        }
+        TopicPattern asked = TopicPattern.of(group.filter().toString());
+        return share.matchesName(String.valueOf(group.shareName()))
+                && (share.isNameOnly()
+                        || (allows()
+                                ? share.topics().covers(asked)
+                                : share.topics().overlaps(asked)));
+    }
+
+    /** Whether it selects groups by their filter too. */
+    boolean namesTopics() {
+        SharePattern share = SharePattern.parse(String.valueOf(topics.filter()));
+        return share != null && !share.isNameOnly();
+    }
+
     private boolean appliesTo(int qos) {
         return qos == ANY_QOS ? allows() || qosMask == EVERY_QOS : (qosMask & 1 << qos) != 0;
     }
 
-    private boolean allows() {
+    boolean allows() {
         return decision instanceof Decision.Allowed;
     }
 }

@@ -3,6 +3,7 @@ package io.rotamq.server.security.external;
 import io.rotamq.core.access.PeerCertificate;
 import io.rotamq.core.port.Authorizer.Decision;
 import io.rotamq.core.port.Identity;
+import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
@@ -144,6 +145,25 @@ public final class LoginRules {
         for (int i = 0; i < rules.size(); i++) {
             if (rules.get(i).appliesToPublish(topic, qos, retain)) {
                 return rules.get(i).decision();
+            }
+        }
+        return otherwise;
+    }
+
+    /**
+     * As in the ACL, a durable group needs a rule on {@code $share/…} or on {@code #}, and one on
+     * its name alone grants no topic. Null if these rules leave it to others.
+     */
+    @Nullable Decision joinDurable(SubscriptionFilter group, int qos) {
+        Decision reading = subscribe(group.filter(), qos);
+        for (LoginRule rule : rules) {
+            if (rule.names(group, qos)) {
+                boolean decides = !rule.allows() || rule.namesTopics();
+                return decides ? rule.decision() : reading;
+            }
+            if (reading instanceof Decision.Denied
+                    && rule.appliesToSubscription(group.filter(), qos)) {
+                return reading;
             }
         }
         return otherwise;
