@@ -62,6 +62,9 @@ public final class ClusterWorld {
     /** For nodes that start from now on. */
     public CoreSettings.Paging paging = CoreSettings.Paging.OFF;
 
+    public CoreSettings.Limits limits = CoreSettings.Limits.DEFAULTS;
+    public CoreSettings.Sessions sessions = CoreSettings.Sessions.DEFAULTS;
+
     /** What the disks say, for the nodes that start from now on; null if they say nothing. */
     public Set<String> statefulNodes;
 
@@ -125,8 +128,8 @@ public final class ClusterWorld {
                     new CoreSettings(
                                     shards,
                                     defaults.protocol(),
-                                    defaults.limits(),
-                                    defaults.sessions(),
+                                    limits,
+                                    sessions,
                                     SharingSettings.of(groups))
                             .with(paging);
             ClusterPorts others =

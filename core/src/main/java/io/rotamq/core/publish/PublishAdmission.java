@@ -94,6 +94,18 @@ public final class PublishAdmission {
                 return true;
             }
         }
+        return sessionsLackMemory(match, topic);
+    }
+
+    /**
+     * Whether another node must keep its message for persistent sessions. That delays its other
+     * messages too, so it begins later than the refusal of local publishers.
+     */
+    boolean defersForwarded(Routes.Match match, TopicName topic) {
+        return memory.isExhausted() && sessionsLackMemory(match, topic);
+    }
+
+    private boolean sessionsLackMemory(Routes.Match match, TopicName topic) {
         for (long rest = match.shards(); rest != 0; rest &= rest - 1) {
             if (shards.lacksMemory(Long.numberOfTrailingZeros(rest), topic)) {
                 return true;

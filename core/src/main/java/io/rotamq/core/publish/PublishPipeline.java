@@ -379,7 +379,8 @@ public final class PublishPipeline {
         Routes.Match match = matches.match(message.topic());
         boolean persistent = persistence.mayHavePersistentSubscriber(match, message);
         // Its publisher may have been acknowledged, so without a quorum it waits for the commit.
-        if (persistent && !loop.storage().canStore() && !loop.storage().isUnavailable()) {
+        boolean unstorable = !loop.storage().canStore() && !loop.storage().isUnavailable();
+        if (persistent && (unstorable || admission.defersForwarded(match, message.topic()))) {
             callback.failed();
             return;
         }

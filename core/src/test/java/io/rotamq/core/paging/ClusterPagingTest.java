@@ -95,7 +95,7 @@ class ClusterPagingTest {
     }
 
     @Test
-    void anOfflineSessionMissesNothingWithinItsGraceAndResumesOnAnotherNode() {
+    void anOfflineSessionMissesNothingAndResumesOnAnotherNode() {
         ClusterClient backEnd = connect("n1", "back-end");
         world.settle();
         backEnd.subscribe("t", 1);

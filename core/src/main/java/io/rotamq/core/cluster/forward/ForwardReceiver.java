@@ -48,7 +48,9 @@ public final class ForwardReceiver {
     private final CreditUpdates credits;
     private final Receipts receipts;
 
-    /** Non-shared messages that wait for disk space; their senders' windows bound them. */
+    /**
+     * Non-shared messages that wait for disk space or memory; their senders' windows bound them.
+     */
     private final Deque<Runnable> unstorable = new ArrayDeque<>(0);
 
     /** Later messages of these topics wait too, whatever the store's state is by then. */
