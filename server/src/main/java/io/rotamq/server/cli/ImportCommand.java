@@ -71,8 +71,7 @@ record ImportCommand(CommandContext context) {
                         + " differently\" in docs/get-started/migrating.md.");
         out.println(
                 "The admin port is off, and with it the dashboard, metrics, health checks and"
-                        + " commands such as rotamq status. To turn it on, set admin.tokens-file"
-                        + " (see rotamq token create) and admin.enabled.");
+                        + " commands such as rotamq status. To turn it on, set admin.enabled.");
         return check(imported, yaml);
     }
 

@@ -38,7 +38,7 @@ public record MosquittoImport(
             """
             # Written by rotamq import mosquitto; see docs/get-started/migrating.md.
 
-            # Off, because without admin.tokens-file it lets any local user publish past the ACL.
+            # Off, because Mosquitto had no such port.
             admin:
               enabled: false
             """;

@@ -133,7 +133,7 @@ class ImportCommandIT {
                         directory.toString());
 
         assertThat(result.status()).as(result.err()).isZero();
-        assertThat(result.out()).contains("The admin port is off", "admin.tokens-file");
+        assertThat(result.out()).contains("The admin port is off", "admin.enabled");
         assertThat(directory.resolve("users")).hasContent("bob:" + HASH);
         assertThat(directory.resolve("rotamq.yaml"))
                 .content()
