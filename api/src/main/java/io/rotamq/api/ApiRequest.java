@@ -158,9 +158,7 @@ public final class ApiRequest {
                 return bytes;
             }
         }
-        // Clients of the older routes expect 400.
-        int status = route.exposure() == Route.Exposure.LOOPBACK ? 413 : 400;
-        throw new ApiException(status, "the body has more than " + maxBytes + " bytes");
+        throw new ApiException(413, "the body has more than " + maxBytes + " bytes");
     }
 
     /**

@@ -7,22 +7,10 @@ import org.jspecify.annotations.Nullable;
  * One row of the route table.
  *
  * @param path with {@code {name}} for a variable segment
- * @param role the least role needed once tokens are configured; null if no token is needed
- * @param exposure who is served while no tokens are configured
+ * @param role the least role needed once tokens are required; null if no token is needed
  */
-public record Route(
-        String method, String path, @Nullable Role role, Exposure exposure, Handler handler) {
+public record Route(String method, String path, @Nullable Role role, Handler handler) {
     public static final String API = "/api/v1";
-
-    /** The wider exposures exist for the routes that predate tokens. */
-    public enum Exposure {
-        /** Anyone who can reach the port. */
-        ANYONE,
-        /** Requests without a foreign Host or Origin. */
-        SAME_SITE,
-        /** The same, from a loopback address only. */
-        LOOPBACK
-    }
 
     /** Runs on a virtual thread and may block. */
     @FunctionalInterface
@@ -33,12 +21,7 @@ public record Route(
 
     /** Viewers may GET; other methods need an admin. */
     public static Route of(String method, String path, Handler handler) {
-        return new Route(
-                method,
-                path,
-                method.equals("GET") ? Role.VIEWER : Role.ADMIN,
-                Exposure.LOOPBACK,
-                handler);
+        return new Route(method, path, method.equals("GET") ? Role.VIEWER : Role.ADMIN, handler);
     }
 
     public static Route get(String path, Handler handler) {
@@ -75,11 +58,7 @@ public record Route(
     }
 
     public Route requiring(@Nullable Role least) {
-        return new Route(method, path, least, exposure, handler);
-    }
-
-    public Route exposedTo(Exposure callers) {
-        return new Route(method, path, role, callers, handler);
+        return new Route(method, path, least, handler);
     }
 
     public boolean isApi() {

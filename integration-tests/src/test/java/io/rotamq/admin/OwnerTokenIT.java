@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.rotamq.api.Role;
 import io.rotamq.commands.connection.OwnerProof;
@@ -21,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -201,25 +203,57 @@ class OwnerTokenIT {
         assertGetsNoToken(address.getPort(), _ -> recorded);
     }
 
+    /** As beside the Debian service, whose data directory is closed to other users. */
+    @Test
+    void aUserWhoMayNotReadTheTokenIsToldHowToRunTheCommand() throws Exception {
+        start("a", CLOSED).close();
+        String proof = OwnerProof.of(file("a"), token("a"), "", new InetSocketAddress(0));
+        String drop = "-dac_override,-dac_read_search"; // or modes would not apply to root
+        List<String> unprivileged =
+                Files.getAttribute(directory, "unix:uid").equals(0)
+                        ? List.of("setpriv", "--bounding-set=" + drop, "--inh-caps=" + drop)
+                        : List.of();
+        Files.setPosixFilePermissions(directory.resolve("a"), Set.of());
+        HttpServer broker = serve(0, exchange -> refuse(exchange, _ -> proof));
+        try (CliProcess command = new CliProcess(directory, unprivileged, statusOf(broker))) {
+            assertThat(command.exitStatus()).isOne();
+            assertThat(command.log()).contains(file("a").toString(), "sudo");
+        } finally {
+            broker.stop(0);
+        }
+    }
+
     private interface Prover {
         String answer(String challenge) throws IOException;
+    }
+
+    private static HttpServer serve(int port, HttpHandler handler) throws IOException {
+        HttpServer server =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
+        server.createContext("/", handler);
+        server.start();
+        return server;
+    }
+
+    private static List<String> statusOf(HttpServer server) {
+        return List.of("status", "--admin", "127.0.0.1:" + server.getAddress().getPort());
     }
 
     private static void assertGetsNoToken(int port, Prover prover) throws IOException {
         List<String> seen = new CopyOnWriteArrayList<>();
         HttpServer other =
-                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
-        other.createContext(
-                "/",
-                exchange -> {
-                    seen.add(
-                            String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
-                    refuse(exchange, prover);
-                });
-        other.start();
+                serve(
+                        port,
+                        exchange -> {
+                            seen.add(
+                                    String.valueOf(
+                                            exchange.getRequestHeaders()
+                                                    .getFirst("Authorization")));
+                            refuse(exchange, prover);
+                        });
         try {
-            Cli status = Cli.run("status", "--admin", "127.0.0.1:" + other.getAddress().getPort());
-            assertThat(status.err()).contains("ROTAMQ_TOKEN");
+            assertThat(Cli.run(statusOf(other).toArray(String[]::new)).err())
+                    .contains("ROTAMQ_TOKEN");
         } finally {
             other.stop(0);
         }

@@ -23,11 +23,11 @@ record BaseRoutes(Supplier<Phase> phase, List<MetricsSource> sources, AdminServe
         Responder live = exchange -> exchange.send("live\n");
 
         List<Route> routes = new ArrayList<>();
-        routes.add(open("/health/live", live).requiring(null));
+        routes.add(get("/health/live", live).requiring(null));
         ReadyHandler ready = ReadyHandler.of(phase, sources, services);
-        routes.add(open("/health/ready", ready).requiring(null));
-        routes.add(open("/health/caught-up", new CaughtUpHandler(ready)).requiring(null));
-        routes.add(open("/metrics", new MetricsHandler(sources)));
+        routes.add(get("/health/ready", ready).requiring(null));
+        routes.add(get("/health/caught-up", new CaughtUpHandler(ready)).requiring(null));
+        routes.add(get("/metrics", new MetricsHandler(sources)));
 
         routes.add(
                 Route.post(
@@ -41,7 +41,7 @@ record BaseRoutes(Supplier<Phase> phase, List<MetricsSource> sources, AdminServe
         return routes;
     }
 
-    private static Route open(String path, Responder responder) {
-        return Route.get(path, _ -> responder).exposedTo(Route.Exposure.ANYONE);
+    private static Route get(String path, Responder responder) {
+        return Route.get(path, _ -> responder);
     }
 }

@@ -115,10 +115,7 @@ final class Router {
     /** A misspelt parameter must not widen a change, as from one group to all. */
     private void checkQuery(Route route, Map<String, List<String>> query)
             throws ApiException, IOException {
-        // Clients of the older routes may send extra parameters, which do no harm in a read.
-        boolean lenient =
-                route.exposure() != Route.Exposure.LOOPBACK && route.method().equals("GET");
-        if (!route.isApi() || lenient || query.isEmpty()) {
+        if (!route.isApi() || query.isEmpty()) {
             return;
         }
         List<String> allowed = document.queryParameters(route);

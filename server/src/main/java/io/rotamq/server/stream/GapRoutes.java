@@ -84,20 +84,18 @@ public record GapRoutes(Streams streams, StreamService service) implements ApiMo
     /** Listing is guarded like changing, since it shows keys. */
     private Route route(String method, String path, Handler handler) {
         return Route.of(
-                        method,
-                        path,
-                        request -> {
-                            if (request.hasBody()) {
-                                request.requireJson();
-                            }
-                            try {
-                                return handler.answer(
-                                        service.definition(request.path("stream")), request);
-                            } catch (StreamException e) {
-                                throw Refusals.of(e);
-                            }
-                        })
-                .exposedTo(Route.Exposure.SAME_SITE);
+                method,
+                path,
+                request -> {
+                    if (request.hasBody()) {
+                        request.requireJson();
+                    }
+                    try {
+                        return handler.answer(service.definition(request.path("stream")), request);
+                    } catch (StreamException e) {
+                        throw Refusals.of(e);
+                    }
+                });
     }
 
     private Listed list(StreamDefinition stream, ApiRequest request) throws StreamException {

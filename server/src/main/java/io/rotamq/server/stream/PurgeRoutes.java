@@ -37,9 +37,7 @@ public final class PurgeRoutes implements ApiModule {
 
     @Override
     public List<Route> routes() {
-        return List.of(
-                Route.of("POST", "/api/v1/streams/{stream}/purge", this::purge)
-                        .exposedTo(Route.Exposure.SAME_SITE));
+        return List.of(Route.of("POST", "/api/v1/streams/{stream}/purge", this::purge));
     }
 
     @Override

@@ -85,11 +85,8 @@ public final class StreamRoutes implements ApiModule {
         return "/openapi/streams.yaml";
     }
 
-    /** Reading is guarded like changing, since it shows payloads and keys. */
     private void on(String method, String path, Action action) {
-        routes.add(
-                Route.of(method, path, request -> handle(action, request))
-                        .exposedTo(Route.Exposure.SAME_SITE));
+        routes.add(Route.of(method, path, request -> handle(action, request)));
     }
 
     private static Object handle(Action action, ApiRequest request)
