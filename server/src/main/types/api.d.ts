@@ -129,6 +129,7 @@ declare namespace Api {
   }
   interface GroupBase extends GroupId, DeliveryCounts {
     durable: boolean;
+    deleted: boolean;
     paused: boolean;
     "in-flight": number;
     "dead-letters": { kept?: boolean; stream: string | null; waiting: number | null };
@@ -244,6 +245,12 @@ declare namespace Api {
     "running-seconds": number;
     overdue: boolean;
   }
+  /** What a request would destroy, as a sentence, and the value of `discard` that allows it. */
+  interface Forecast {
+    question: string;
+    confirm: string;
+  }
+
   interface Ban {
     kind: string;
     value: string;
@@ -346,8 +353,6 @@ declare namespace Api {
   }
 
   interface Stream {
-    /** Only in the answer to an update. */
-    losses?: { text: string }[];
     name: string;
     topics: string[];
     partitions: number;

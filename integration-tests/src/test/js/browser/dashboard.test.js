@@ -9,6 +9,7 @@ import "./suites/topics.js";
 import "./suites/incident-begins.js";
 import "./suites/streams.js";
 import "./suites/jobs.js";
+import "./suites/consent.js";
 import "./suites/delayed.js";
 import "./suites/incident.js";
 import "./suites/markup.js";

@@ -12,6 +12,7 @@ paths:
     post:
       operationId: addBan
       summary: Ban a client identifier, user or address on all nodes, and disconnect its clients
+      description: A ban that would shorten the one in force gets 409.
       x-body:
         type: object
         required: [kind, value]

@@ -103,11 +103,15 @@ paths:
     put:
       operationId: setRule
       summary: Replace the rule for a share pattern and a filter pattern
+      parameters:
+        - $ref: "#/components/parameters/discard"
       x-body: {$ref: "#/components/schemas/Rule"}
       x-answer: {$ref: "#/components/schemas/RuleChange"}
     patch:
       operationId: updateRule
       summary: Change some options of a rule
+      parameters:
+        - $ref: "#/components/parameters/discard"
       x-body: {$ref: "#/components/schemas/Rule"}
       x-answer: {$ref: "#/components/schemas/RuleChange"}
     delete:
@@ -128,6 +132,24 @@ components:
         status: {type: integer}
         detail: {type: string}
         error: {type: string}
+        losses: {type: array, items: {$ref: "#/components/schemas/ForecastLoss"}, description: "With question and confirm, as in a Forecast"}
+        question: {type: string}
+        confirm: {type: string}
+    Forecast:
+      type: object
+      required: [losses, question, confirm]
+      properties:
+        losses: {type: array, items: {$ref: "#/components/schemas/ForecastLoss"}}
+        question: {type: string, description: The losses as a sentence; empty if there are none}
+        confirm: {type: string, description: The value of discard that allows them}
+    ForecastLoss:
+      type: object
+      required: [count, exact, text]
+      properties:
+        group: {type: [string, "null"], description: The group that loses unfinished jobs; null for any other loss.}
+        count: {type: integer, description: -1 if they cannot be counted now.}
+        exact: {type: boolean}
+        text: {type: string}
     Page:
       type: object
       required: [total, next-cursor, unreachable]
@@ -186,6 +208,14 @@ components:
       type: array
       items: {type: string}
   parameters:
+    discard:
+      name: discard
+      in: query
+      description: >-
+        How much the request may destroy. With false, it gets 409 with the fields of a Forecast if it would destroy anything. With count, it
+        changes nothing, and gets 202 with a Forecast. With the confirm of a Forecast, it destroys no more than was counted there. With true,
+        it goes ahead. The default is true for a purge, seek, skip or cancellation and for deleting a session, and otherwise false.
+      schema: {type: string}
     search: {name: search, in: query, description: A substring of the name in any case, schema: {type: string, maxLength: 1024}}
     limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
     cursor: {name: cursor, in: query, description: The next-cursor of the previous page, schema: {type: string}}

@@ -69,6 +69,8 @@ paths:
     post:
       operationId: discardBridgeDeadLetters
       summary: Give dead letters up
+      parameters:
+        - $ref: "#/components/parameters/discard"
       x-body: {$ref: "#/components/schemas/DeadLetterSelection"}
       x-answer: {$ref: "#/components/schemas/DeadLettersDecided"}
 components:

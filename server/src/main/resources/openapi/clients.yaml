@@ -69,6 +69,7 @@ paths:
       summary: Disconnect a client and delete its session
       parameters:
         - {name: id, in: query, required: true, schema: {type: string}}
+        - $ref: "#/components/parameters/discard"
       x-answer: {$ref: "#/components/schemas/ClientChange"}
   /api/v1/client/disconnect:
     post:

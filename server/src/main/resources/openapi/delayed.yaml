@@ -25,6 +25,7 @@ paths:
         - {name: filter, in: query, description: Selects by the topic after $delayed/SECONDS/., schema: {type: string}}
         - {name: all, in: query, schema: {type: boolean, default: false}}
         - $ref: "#/components/parameters/cursor"
+        - $ref: "#/components/parameters/discard"
       x-answer: {$ref: "#/components/schemas/CancelledDelays"}
   /api/v1/delayed/{id}:
     delete:

@@ -32,7 +32,7 @@ paths:
               type: object
               required: [losses]
               properties:
-                losses: {type: array, items: {$ref: "#/components/schemas/RetentionLoss"}}
+                losses: {type: array, items: {$ref: "#/components/schemas/ForecastLoss"}}
           refused:
             type: object
             required: [status, error]

@@ -33,6 +33,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/group-share"
         - $ref: "#/components/parameters/group-filter"
+        - $ref: "#/components/parameters/discard"
       x-body: {$ref: "#/components/schemas/GroupSettings"}
       x-answer: {$ref: "#/components/schemas/GroupDetails"}
   /api/v1/group/pause:
@@ -58,6 +59,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/group-share"
         - $ref: "#/components/parameters/group-filter"
+        - $ref: "#/components/parameters/discard"
       x-body: {$ref: "#/components/schemas/GroupSeek"}
       x-answer: {$ref: "#/components/schemas/GroupDetails"}
   /api/v1/group/replay:
@@ -142,6 +144,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/group-share"
         - $ref: "#/components/parameters/group-filter"
+        - $ref: "#/components/parameters/discard"
       x-body: {$ref: "#/components/schemas/JobSelection"}
       x-answer: {$ref: "#/components/schemas/JobsDecided"}
   /api/v1/group/dead-letters:
@@ -183,6 +186,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/group-share"
         - $ref: "#/components/parameters/group-filter"
+        - $ref: "#/components/parameters/discard"
       x-body: {$ref: "#/components/schemas/DeadLetterSelection"}
       x-answer: {$ref: "#/components/schemas/DeadLettersDecided"}
   /api/v1/group/dead-letters/store:
@@ -201,6 +205,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/group-share"
         - $ref: "#/components/parameters/group-filter"
+        - $ref: "#/components/parameters/discard"
       x-answer:
         type: object
         required: [purged, unreachable]
@@ -259,6 +264,7 @@ components:
         waiting: {$ref: "#/components/schemas/GroupBacklog"}
         dropped: {$ref: "#/components/schemas/Counts"}
         durable: {type: boolean}
+        deleted: {type: boolean, description: Only its dead letters are left}
         partitions: {type: [integer, "null"], description: Those of a durable group's stream}
         change:
           type: [object, "null"]

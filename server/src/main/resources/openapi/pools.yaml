@@ -18,7 +18,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/group-share"
         - $ref: "#/components/parameters/group-filter"
-        - {name: discard, in: query, description: Also if it has unfinished jobs, schema: {type: boolean}}
+        - $ref: "#/components/parameters/discard"
       x-answer: {$ref: "#/components/schemas/DeletedGroup"}
 components:
   schemas:

@@ -13,6 +13,7 @@ paths:
       parameters:
         - {name: share, in: query, schema: {type: string}}
         - {name: filter, in: query, schema: {type: string}}
+        - $ref: "#/components/parameters/discard"
       x-body:
         type: object
         properties:

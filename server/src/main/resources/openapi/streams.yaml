@@ -42,13 +42,17 @@ paths:
       operationId: updateStream
       summary: Change the named options of a stream; its name, partitions and key are fixed
       description: >-
-        The answer has losses if lower limits remove unfinished jobs. With "dry-run": true in the body, the request is only checked, and the
+        Lower limits that remove messages need discard. With "dry-run": true in the body, the request is only checked, and the
         answer shows the stream as it is.
+      parameters:
+        - $ref: "#/components/parameters/discard"
       x-body: {$ref: "#/components/schemas/StreamOptions"}
       x-answer: {$ref: "#/components/schemas/Stream"}
     delete:
       operationId: deleteStream
       summary: Delete a stream and its messages
+      parameters:
+        - $ref: "#/components/parameters/discard"
       x-answer:
         type: object
         required: [deleted]
@@ -119,6 +123,7 @@ paths:
       summary: Delete a durable group
       parameters:
         - {name: filter, in: query, schema: {type: string}}
+        - $ref: "#/components/parameters/discard"
       x-answer:
         type: object
         required: [deleted]
@@ -153,14 +158,6 @@ components:
         fixed: {type: boolean, description: Only a new stream can be given it.}
         required: {type: boolean}
         needs: {type: string, description: The option without which it has no effect.}
-    RetentionLoss:
-      type: object
-      required: [count, exact, text]
-      properties:
-        group: {type: [string, "null"], description: "Null for dead letters, and for jobs that wait for the stream's first group."}
-        count: {type: integer, description: -1 if they cannot be counted now.}
-        exact: {type: boolean}
-        text: {type: string}
     Stream:
       allOf: [{$ref: "#/components/schemas/StreamOptions"}]
       type: object
@@ -169,7 +166,7 @@ components:
         messages: {type: integer}
         bytes: {type: integer}
         offsets: {type: array, items: {$ref: "#/components/schemas/PartitionOffsets"}}
-        losses: {type: array, items: {$ref: "#/components/schemas/RetentionLoss"}, description: Only in the answer to an update.}
+        losses: {type: array, items: {$ref: "#/components/schemas/ForecastLoss"}, description: Only in the answer to an update.}
         warnings: {type: array, items: {type: string}}
         slots-in-use: {type: integer, description: "The slots that hold some of it now. Only in a cluster, as is moves."}
         moves: {type: array, items: {$ref: "#/components/schemas/PartitionMove"}}

@@ -62,13 +62,13 @@ test("creates a durable group; shows its backlog, blocked keys and dead letters;
   await confirm("Redrive all");
   await tab("Overview").click();
   await eventually(() => stat("Backlog"), "3");
-  await confirm("Replay", { Since: "1h" });
+  await confirm("Replay", { Since: "1h" }, { told: "This replays 1 finished job." });
   await see("Replaying 1 finished job.");
   await (await action("Seek")).click();
   const dialog = page.getByRole("dialog");
   await dialog.getByLabel("Position").fill("latest");
   await dialog.getByRole("button", { name: "Seek" }).click();
-  await see("This drops 4 unfinished jobs.");
+  await see("This gives up 4 unfinished jobs of group billing.");
   await dialog.getByRole("button", { name: "Seek" }).click();
   await eventually(() => stat("Backlog"), "0");
 });
@@ -76,7 +76,11 @@ test("creates a durable group; shows its backlog, blocked keys and dead letters;
 test("purges a key, and asks before it drops unfinished jobs", async () => {
   const dialog = page.getByRole("dialog");
   await open("stream", { stream: "orders" });
-  await confirm("Purge a key", { Key: "invalid" }, { submit: "Purge" });
+  await confirm(
+    "Purge a key",
+    { Key: "invalid" },
+    { submit: "Purge", told: "This gives up 2 messages and 1 dead letter." },
+  );
   await see("Purged 2 messages, with 0 unfinished jobs and 1 dead letter.");
   await eventually(() => column("Key"), ["stuck", "stuck"]);
 
@@ -84,7 +88,7 @@ test("purges a key, and asks before it drops unfinished jobs", async () => {
   await button("Purge a key").click();
   await dialog.getByLabel("Key", { exact: true }).fill("late");
   await button("Purge", dialog).click();
-  await see("This drops 1 unfinished job of $share/billing/orders/#.");
+  await see("That drops 1 unfinished job of $share/billing/orders/#.");
   await button("Purge", dialog).click();
   await see("Purged 1 message, with 1 unfinished job and 0 dead letters.");
 });
@@ -112,7 +116,7 @@ test("lists the keys that wait for a number, and skips a gap", async () => {
   await see("No key waits");
   await eventually(() => stat("Gaps skipped"), "1");
   assert.equal((await api("GET", "/streams/meters")).messages, 3);
-  for (const stream of ["meters", "meters-rejected"]) await api("DELETE", `/streams/${stream}`);
+  for (const stream of ["meters", "meters-rejected"]) await api("DELETE", `/streams/${stream}?discard=true`);
 });
 
 test("older links to a durable group lead to its page", async () => {
@@ -259,7 +263,7 @@ test("a lower limit says how many unfinished jobs it gives up before it is saved
   assert.equal((await api("GET", "/streams/lowered")).retention["max-messages"], 0);
   await button("Save", dialog).click();
   await eventually(async () => (await api("GET", "/streams/lowered")).messages, 2);
-  await api("DELETE", "/streams/lowered");
+  await api("DELETE", "/streams/lowered?discard=true");
 });
 
 test("a search stops at its bound, shows its progress, and continues", async (t) => {

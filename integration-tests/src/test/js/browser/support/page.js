@@ -61,7 +61,7 @@ export async function action(label, scope = page) {
 }
 
 /** Clicks an action, fills the dialog's fields and confirms. */
-export async function confirm(label, fields = {}, { submit = label, scope = page } = {}) {
+export async function confirm(label, fields = {}, { submit = label, scope = page, told } = {}) {
   const dialog = page.getByRole("dialog");
   await (await action(label, scope)).click();
   for (const section of await dialog.locator("summary").all()) await section.click();
@@ -72,6 +72,10 @@ export async function confirm(label, fields = {}, { submit = label, scope = page
     else await control.fill(value);
   }
   await button(submit, dialog).click();
+  if (told) {
+    await see(told, dialog);
+    await button(submit, dialog).click();
+  }
   const error = dialog.locator(".notice.bad");
   await eventually(async () => (await error.count()) > 0 || (await dialog.count()) === 0, true);
   assert.deepEqual(await error.allTextContents(), []);

@@ -6,7 +6,7 @@ import { h } from "../lib/dom.js";
 import { plural } from "../lib/format.js";
 import { groupId, groupName } from "../lib/topics.js";
 import { navigate } from "../lib/url.js";
-import { actionButton, change } from "./dialogs.js";
+import { actionButton, change, countUpdate, forecast } from "./dialogs.js";
 import { redefineButton } from "./group-change.js";
 import { DURABLE_TYPES, groupOptions, subscriptionOptions } from "./group-options.js";
 import { replayButton, seekButton } from "./group-replay.js";
@@ -42,10 +42,11 @@ function editButton(group, page) {
     refusal: group["read-only"],
     question: () => "A change applies to the next job. Other options stay as they are.",
     fields: () => optionFields(options, before),
-    async run(values) {
+    count: (values) => countUpdate("/group", groupId(group), changedOptions(options, before, values)),
+    async run(values, _, discard) {
       const body = changedOptions(options, before, values);
       if (!Object.keys(body).length) return "Nothing has changed.";
-      await change("PATCH", "/group", { query: groupId(group), body });
+      await change("PATCH", "/group", { query: { ...groupId(group), discard }, body });
       page.refresh();
       return "Saved and in force.";
     },
@@ -110,15 +111,14 @@ function purgeButton(group, page) {
     label: "Purge backlog",
     destructive: true,
     question: () => [
-      group.change
-        ? `Discard the ${plural(group.change["earlier-jobs"], "job")} from before the change of `
-        : `Discard all messages, now ${group.waiting.messages}, in the backlog of `,
+      group.change ? "Discard the jobs from before the change of " : "Discard the backlog of ",
       name(groupName(group)),
-      "? This cannot be undone.",
+      "? Jobs that arrive from now on stay. This cannot be undone.",
     ],
-    async run() {
+    count: () => forecast("DELETE", "/group/backlog", { query: groupId(group) }),
+    async run(_values, _outcome, discard) {
       /** @type {{ purged: number }} */
-      const { purged } = await change("DELETE", "/group/backlog", { query: groupId(group) });
+      const { purged } = await change("DELETE", "/group/backlog", { query: { ...groupId(group), discard } });
       page.refresh();
       return `Purged ${plural(purged, "message")}.`;
     },
@@ -134,11 +134,11 @@ function deleteButton(group) {
     question: () => [
       "Delete ",
       name(groupName(group)),
-      `, with a backlog of ${plural(group.waiting.messages, "message")}? Its dead letters stay. `,
-      "A stream that keeps jobs until they are acknowledged goes with its last group.",
+      "? Its dead letters stay. A stream that keeps jobs until they are acknowledged goes with its last group.",
     ],
-    async run() {
-      await change("DELETE", "/group", { query: { ...groupId(group), discard: String(group.waiting.messages > 0) } });
+    count: () => forecast("DELETE", "/group", { query: groupId(group) }),
+    async run(_values, _outcome, discard) {
+      await change("DELETE", "/group", { query: { ...groupId(group), discard } });
       navigate("groups");
       return "Group deleted.";
     },

@@ -2,7 +2,7 @@
 /** @import { Page } from "../lib/page.js" */
 /** @import { Options } from "./options.js" */
 import { groupId } from "../lib/topics.js";
-import { actionButton, change } from "./dialogs.js";
+import { actionButton, change, countUpdate } from "./dialogs.js";
 import { changedOptions, flatten, optionFields } from "./options.js";
 
 /** @type {Options} */
@@ -33,11 +33,12 @@ export function redefineButton(group, page) {
       "The change applies to the jobs that are published from now on. They wait until the group has finished those " +
       "that it has, so that none is lost, repeated or overtaken.",
     fields: () => optionFields(OPTIONS, before),
-    async run(values) {
+    count: (values) => countUpdate("/group", groupId(group), changedOptions(OPTIONS, before, values)),
+    async run(values, _, discard) {
       const body = changedOptions(OPTIONS, before, values);
       if (!Object.keys(body).length) return "Nothing has changed.";
       /** @type {Api.Group} */
-      const answer = await change("PATCH", "/group", { query: groupId(group), body });
+      const answer = await change("PATCH", "/group", { query: { ...groupId(group), discard }, body });
       page.refresh();
       return answer.change ? "The group first finishes its earlier jobs." : "Changed and in force.";
     },

@@ -3,11 +3,10 @@
 import { request } from "../lib/api.js";
 import { plural } from "../lib/format.js";
 import { groupId } from "../lib/topics.js";
-import { actionButton, change } from "./dialogs.js";
+import { actionButton, change, forecast } from "./dialogs.js";
 import { POSITION_HINT, field, input } from "./forms.js";
-import { notice } from "./widgets.js";
 
-/** @typedef {{ to: string, moved: { dropped: number, replayed: number, exact: boolean } }} Moved */
+/** @typedef {{ to: string, moved: { dropped: number, replayed: number, exact: boolean }, warnings: string[] }} Moved */
 
 /** @param {Moved} answer @param {"dropped" | "replayed"} count */
 function jobs({ moved }, count) {
@@ -21,13 +20,26 @@ export function replayButton(group, page) {
     label: "Replay",
     question: () => "Runs finished jobs again, as far as the stream has kept them. No unfinished job is dropped.",
     fields: () => [field("Since", input("since", { required: true, placeholder: "2h" }), POSITION_HINT)],
-    async run({ since }) {
+    async count({ since }) {
+      const body = { since: since.trim(), "dry-run": true };
       /** @type {Moved} */
-      const answer = await change("POST", "/group/replay", { query: groupId(group), body: { since: since.trim() } });
+      const plan = await request("POST", "/group/replay", { query: groupId(group), body });
+      const warnings = plan.warnings.map((warning) => ` Note that ${warning}.`).join("");
+      // An age would be a later time by then.
+      return { question: `This replays ${jobs(plan, "replayed")}.${warnings}`, confirm: plan.to };
+    },
+    async run(_values, _outcome, since) {
+      /** @type {Moved} */
+      const answer = await request("POST", "/group/replay", { query: groupId(group), body: { since } });
       page.refresh();
       return `Replaying ${jobs(answer, "replayed")}.`;
     },
   });
+}
+
+/** @param {Record<string, string>} values */
+function seekBody({ to, partition }) {
+  return { to: to.trim(), partition: partition ? Number(partition) : undefined };
 }
 
 /** @param {Api.Group} group @param {Page} page */
@@ -40,19 +52,11 @@ export function seekButton(group, page) {
       field("Position", input("to", { required: true }), `earliest, latest, an offset or a time. ${POSITION_HINT}`),
       field("Partition", input("partition", { type: "number", min: 0, placeholder: "All" })),
     ],
-    async run({ to, partition }, outcome) {
-      const query = groupId(group);
-      const body = { to: to.trim(), partition: partition ? Number(partition) : undefined };
-      if (outcome.dataset.confirmed !== JSON.stringify(body)) {
-        /** @type {Moved} */
-        const plan = await request("POST", "/group/seek", { query, body: { ...body, "dry-run": true } });
-        if (plan.moved.dropped > 0) {
-          outcome.dataset.confirmed = JSON.stringify(body);
-          return notice("warn", `This drops ${jobs(plan, "dropped")}. Press Seek again to go on.`);
-        }
-      }
+    count: (values) => forecast("POST", "/group/seek", { query: groupId(group), body: seekBody(values) }),
+    async run(values, _, discard) {
+      const query = { ...groupId(group), discard };
       /** @type {Moved} */
-      const answer = await change("POST", "/group/seek", { query, body });
+      const answer = await change("POST", "/group/seek", { query, body: seekBody(values) });
       page.refresh();
       return `Cursor moved to ${answer.to}.${answer.moved.dropped ? ` Dropped ${jobs(answer, "dropped")}.` : ""}`;
     },

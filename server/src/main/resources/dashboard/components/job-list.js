@@ -5,7 +5,7 @@ import { h, patch } from "../lib/dom.js";
 import { NONE, dateTime, duration, number, plural } from "../lib/format.js";
 import { groupId } from "../lib/topics.js";
 import { attemptsTable, errorText } from "./attempts.js";
-import { actionButton, change, openDialog, toast } from "./dialogs.js";
+import { actionButton, change, forecast, openDialog, toast } from "./dialogs.js";
 import { select } from "./forms.js";
 import { messageContent } from "./message.js";
 import { PagedList, fillPage } from "./paged-list.js";
@@ -60,7 +60,7 @@ export class JobList {
     patch(this.#retries, group.retries);
 
     const failing = search ? !named && items.some((job) => job.state === "failing") : jobs.counts.failing > 0;
-    const which = search ? ["the failing jobs of the key ", name(search)] : plural(jobs.counts.failing, "failing job");
+    const which = search ? ["the failing jobs of the key ", name(search)] : "the failing jobs";
     patch(this.#list.actions, failing && this.#buttons(id, " all", which, { all: true, key: search || undefined }));
   }
 
@@ -95,14 +95,18 @@ export class JobList {
         label: verb + suffix,
         destructive: verb === "Skip",
         question: () => [`${verb} `, which, `? ${action.effect}`],
-        run: async (_values, outcome) => {
+        count:
+          verb === "Skip" && "all" in selection
+            ? () => forecast("POST", "/group/jobs/skip", { query: { ...query }, body: selection })
+            : undefined,
+        run: async (_values, outcome, discard) => {
           let [handled, running] = [0, 0];
           /** @type {string | undefined} */
           let cursor;
           do {
             /** @type {Api.Counts & { "next-cursor"?: string | null }} */
             const answer = await change("POST", `/group/jobs/${verb.toLowerCase()}`, {
-              query: { ...query },
+              query: verb === "Skip" && "all" in selection ? { ...query, discard } : { ...query },
               body: { ...selection, cursor },
             });
             handled += answer[action.count];

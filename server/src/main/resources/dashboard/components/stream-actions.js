@@ -4,7 +4,7 @@ import { request } from "../lib/api.js";
 import { patch } from "../lib/dom.js";
 import { number, plural } from "../lib/format.js";
 import { navigate } from "../lib/url.js";
-import { actionButton, change } from "./dialogs.js";
+import { actionButton, change, countUpdate, forecast } from "./dialogs.js";
 import { field, input } from "./forms.js";
 import { changedOptions, defaultValues, flatten, optionFields } from "./options.js";
 import { streamOptions } from "./stream-options.js";
@@ -42,27 +42,17 @@ export function createStreamButton() {
 export function editStreamButton(stream, page) {
   const options = streamOptions(({ fixed }) => !fixed);
   const before = { ...defaultValues(options), ...flatten(stream) };
-  let announced = "";
   return actionButton({
     label: "Edit options",
     confirm: "Save",
     refusal: stream["declared-in-file"] && DECLARED_IN_FILE,
-    question() {
-      announced = "";
-      return "A shorter retention removes stored messages, also unacknowledged ones.";
-    },
+    question: () => "A shorter retention removes stored messages, also unacknowledged ones.",
     fields: () => optionFields(options, before),
-    async run(values) {
+    count: (values) => countUpdate(streamPath(stream.name), {}, changedOptions(options, before, values)),
+    async run(values, _, discard) {
       const body = changedOptions(options, before, values);
       if (!Object.keys(body).length) return "Nothing has changed.";
-      if (announced !== JSON.stringify(body)) {
-        /** @type {Api.Stream} */
-        const { losses } = await request("PATCH", streamPath(stream.name), { body: { ...body, "dry-run": true } });
-        announced = JSON.stringify(body);
-        if (losses)
-          throw new Error(`This gives up ${losses.map(({ text }) => text).join(", and ")}. Save again to go ahead.`);
-      }
-      await change("PATCH", streamPath(stream.name), { body });
+      await change("PATCH", streamPath(stream.name), { query: { discard }, body });
       page.refresh();
       return "Saved and in force.";
     },
@@ -96,25 +86,21 @@ export function spreadStreamButton(stream, page) {
 
 /** @param {Api.Stream} stream @param {() => void} done */
 export function purgeKeyButton(stream, done) {
-  /** @type {string | null} The key whose unfinished jobs the open dialog has counted. */
-  let counted = null;
   return actionButton({
     label: "Purge a key",
     confirm: "Purge",
     destructive: true,
     question: () => "Removes the messages of one key, finished or not, and their dead letters. This cannot be undone.",
-    fields() {
-      counted = null;
-      return [field("Key", input("key", { required: true }))];
+    fields: () => field("Key", input("key", { required: true })),
+    async count({ key }, outcome) {
+      const { messages, letters, groups, confirm } = await purgeKey(stream, key, null, outcome);
+      const jobs = [...groups].map(([group, count]) => `${plural(count, "unfinished job")} of ${group}`);
+      const all = `This gives up ${plural(messages, "message")} and ${plural(letters, "dead letter")}.`;
+      const question = jobs.length ? `${all} That drops ${jobs.join(", and ")}.` : all;
+      return { question: messages + letters ? question : "", confirm };
     },
-    async run({ key }, outcome) {
-      if (counted !== key) {
-        counted = key;
-        const { groups } = await purgeKey(stream, key, true, outcome);
-        const jobs = [...groups].map(([group, count]) => `${plural(count, "unfinished job")} of ${group}`);
-        if (jobs.length) return notice("warn", `This drops ${jobs.join(", and ")}. Choose Purge again to go on.`);
-      }
-      const total = await purgeKey(stream, key, false, outcome);
+    async run({ key }, outcome, discard) {
+      const total = await purgeKey(stream, key, discard, outcome);
       done();
       const others = `${plural(total.unfinished, "unfinished job")} and ${plural(total.letters, "dead letter")}`;
       return `Purged ${plural(total.messages, "message")}, with ${others}.`;
@@ -124,16 +110,24 @@ export function purgeKeyButton(stream, done) {
 
 /**
  * Repeats the request to its end, also if the dialog is closed, since half a purge is of no use.
- * @param {Api.Stream} stream @param {string} key @param {boolean} dryRun @param {HTMLElement} progress
+ * @param {Api.Stream} stream @param {string} key @param {string | null} discard null to count only
+ * @param {HTMLElement} progress
  */
-async function purgeKey(stream, key, dryRun, progress) {
+async function purgeKey(stream, key, discard, progress) {
+  const dryRun = discard === null;
+  // All steps of a count end at the time of the first.
+  let confirm = discard ?? "true";
   const total = { messages: 0, unfinished: 0, letters: 0, groups: /** @type {Map<string, number>} */ (new Map()) };
   /** @type {string | undefined} */
   let cursor;
   do {
     const body = { key, cursor, "dry-run": dryRun };
-    /** @type {Api.Counts & { "next-cursor"?: string | null, "unfinished-by-group": Api.Counts }} */
-    const step = await (dryRun ? request : change)("POST", `${streamPath(stream.name)}/purge`, { body });
+    /** @type {Api.Counts & { "next-cursor"?: string | null, "unfinished-by-group": Api.Counts, confirm?: string }} */
+    const step = await (dryRun ? request : change)("POST", `${streamPath(stream.name)}/purge`, {
+      query: { discard: confirm },
+      body,
+    });
+    confirm = step.confirm ?? confirm;
     total.messages += step.messages;
     total.unfinished += step.unfinished;
     total.letters += step["dead-letters"];
@@ -142,20 +136,21 @@ async function purgeKey(stream, key, dryRun, progress) {
     cursor = step["next-cursor"] ?? undefined;
     patch(progress, notice("info", `${number(total.messages)} so far, with ${number(step.remaining)} left to scan`));
   } while (cursor);
-  return total;
+  return { ...total, confirm };
 }
 
 /** @param {Api.Stream} stream */
 export function deleteStreamButton(stream) {
-  const contents = `${plural(stream.messages, "message")} and ${plural(stream.subscriptions.length, "durable group")}`;
+  const groups = plural(stream.subscriptions.length, "durable group");
   return actionButton({
     label: "Delete stream",
     destructive: true,
     refusal: stream["declared-in-file"] && DECLARED_IN_FILE,
-    question: () => ["Delete ", name(stream.name), ` with its ${contents}? This cannot be undone.`],
-    async run() {
+    question: () => ["Delete ", name(stream.name), ` with its ${groups}? This cannot be undone.`],
+    count: () => forecast("DELETE", streamPath(stream.name)),
+    async run(_values, _outcome, discard) {
       /** @type {{ dropped: number }} */
-      const { dropped } = await change("DELETE", streamPath(stream.name));
+      const { dropped } = await change("DELETE", streamPath(stream.name), { query: { discard } });
       navigate("streams");
       return `Stream deleted.${dropped ? ` Dropped ${plural(dropped, "unfinished job")}.` : ""}`;
     },

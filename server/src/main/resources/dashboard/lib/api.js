@@ -13,10 +13,14 @@ let streamOptions = [];
 let unauthorized = () => {};
 
 export class ApiError extends Error {
-  /** @param {number} status 0 without a response @param {string} detail */
-  constructor(status, detail) {
+  /**
+   * @param {number} status 0 without a response @param {string} detail
+   * @param {Api.Forecast} [forecast] what the request would have destroyed
+   */
+  constructor(status, detail, forecast) {
     super(detail);
     this.status = status;
+    this.forecast = forecast;
   }
 }
 
@@ -77,6 +81,7 @@ async function send(method, path, body, signal) {
   throw new ApiError(
     response.status,
     problem.detail ?? problem.error ?? `HTTP ${response.status} ${response.statusText}`,
+    problem.confirm && problem,
   );
 }
 

@@ -35,3 +35,9 @@ export function isBridgeState(clientId, filter) {
 export function groupId({ share, filter }) {
   return { share, filter };
 }
+
+/** @param {{ durable: boolean, deleted: boolean }} group */
+export function groupKind({ durable, deleted }) {
+  if (deleted) return "deleted";
+  return durable ? "durable" : "plain";
+}

@@ -1,5 +1,5 @@
 /** @import { Page } from "../lib/page.js" */
-import { actionButton, change } from "../components/dialogs.js";
+import { actionButton, change, forecast } from "../components/dialogs.js";
 import { dropsTable } from "../components/drops.js";
 import { select } from "../components/forms.js";
 import { PagedList } from "../components/paged-list.js";
@@ -237,8 +237,9 @@ function deleteButton(id) {
       name(id),
       " with its subscriptions and queued messages? This cannot be undone.",
     ],
-    async run() {
-      await change("DELETE", "/client", { query: { id } });
+    count: () => forecast("DELETE", "/client", { query: { id } }),
+    async run(_values, _outcome, discard) {
+      await change("DELETE", "/client", { query: { id, discard } });
       navigate("clients");
       return "Session deleted.";
     },

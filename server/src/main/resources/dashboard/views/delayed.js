@@ -1,5 +1,5 @@
 /** @import { Page } from "../lib/page.js" */
-import { actionButton, change } from "../components/dialogs.js";
+import { actionButton, change, forecast } from "../components/dialogs.js";
 import { input } from "../components/forms.js";
 import { preview } from "../components/message.js";
 import { Pager } from "../components/paged-list.js";
@@ -88,6 +88,7 @@ function cancelOne({ id, topic }, page) {
 
 /** @param {HTMLInputElement} input @param {Page} page */
 function cancelMatching(input, page) {
+  const selection = () => ({ filter: input.value.trim(), all: String(!input.value.trim()) });
   return actionButton({
     label: "Cancel all matching",
     destructive: true,
@@ -96,14 +97,14 @@ function cancelMatching(input, page) {
       input.value.trim() ? name(input.value.trim()) : "any topic",
       "? They will never be published.",
     ],
-    async run(_, outcome) {
-      const filter = input.value.trim();
+    count: () => forecast("DELETE", "/delayed", { query: selection() }),
+    async run(_, outcome, discard) {
       let cancelled = 0;
       let uncertain = 0;
       let cursor = "";
       do {
         /** @type {Api.CancelledDelays} */
-        const part = await change("DELETE", "/delayed", { query: { filter, all: String(!filter), cursor } });
+        const part = await change("DELETE", "/delayed", { query: { ...selection(), cursor, discard } });
         cancelled += part.cancelled;
         uncertain += part.uncertain ?? 0;
         cursor = part["next-cursor"] ?? "";

@@ -10,7 +10,7 @@ import { flatten, optionList } from "../components/options.js";
 import { groupProblems, groupState, problemNotice } from "../components/problems.js";
 import { badge, card, empty, heading, link, name, tabs } from "../components/widgets.js";
 import { h, patch } from "../lib/dom.js";
-import { groupId, groupName } from "../lib/topics.js";
+import { groupId, groupKind, groupName } from "../lib/topics.js";
 import { viewUrl } from "../lib/url.js";
 
 /** @typedef {{ element: HTMLElement, query?: Query, update: (group: Api.Group, get: Get) => unknown }} Tab */
@@ -53,7 +53,7 @@ function groupHeading(group, page, menu) {
   const summary = h(
     "span.tags",
     name(groupName(group)),
-    badge(group.durable ? "durable" : "plain"),
+    badge(groupKind(group)),
     badge(group.strategy),
     groupState(group),
     stream && link(`Stream ${stream}`, "stream", { stream }),

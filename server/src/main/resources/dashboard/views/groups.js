@@ -8,7 +8,7 @@ import { bar, breakable, empty, heading } from "../components/widgets.js";
 import { h, patch } from "../lib/dom.js";
 import { NONE, duration, number } from "../lib/format.js";
 import { Rates, sum } from "../lib/rates.js";
-import { groupName } from "../lib/topics.js";
+import { groupKind, groupName } from "../lib/topics.js";
 
 /** @param {Page} page */
 export function groupsView(page) {
@@ -43,7 +43,7 @@ function groupsTable(groups, rates) {
   return table(groups, groupName, {
     Group: groupLink,
     State: groupState,
-    Type: (group) => [breakable(group.strategy), h("small", group.durable ? "durable" : "plain")],
+    Type: (group) => [breakable(group.strategy), h("small", groupKind(group))],
     Workers: (group) => `${number(group.connected)} of ${number(group.members)}`,
     Backlog: ({ waiting }) => bar(waiting.messages, largest, number(waiting.messages)),
     "Oldest job": ({ scale }) => (scale["oldest-job-seconds"] ? duration(scale["oldest-job-seconds"]) : NONE),

@@ -20,6 +20,7 @@ public final class Responses {
         body.put("status", refusal.status());
         body.put("detail", refusal.getMessage());
         body.put("error", refusal.getMessage());
+        body.putAll(refusal.fields());
         return new Content("application/problem+json", ApiJson.MAPPER.writeValueAsBytes(body));
     }
 }

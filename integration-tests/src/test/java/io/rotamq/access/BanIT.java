@@ -64,6 +64,20 @@ class BanIT {
     }
 
     @Test
+    void aBanIsExtendedButNotShortened() {
+        assertThat(broker.run("clients ban client-id d1 --for 1h").status()).isZero();
+        assertThat(broker.run("clients ban client-id d1").status()).isZero();
+
+        Cli shorter = broker.run("clients ban client-id d1 --for 2s");
+
+        assertThat(shorter.status()).isNotZero();
+        assertThat(shorter.err()).contains("until it is lifted", "clients unban");
+        assertThat(broker.json("clients bans").at("/items/0/until").isNull()).isTrue();
+        broker.run("clients unban client-id d1");
+        assertThat(broker.run("clients ban client-id d1 --for 2s").status()).isZero();
+    }
+
+    @Test
     void aBanEndsAtItsTime() {
         assertThat(broker.run("clients ban client-id brief --for 1s").out())
                 .startsWith("Banned the client-id brief until 2");

@@ -94,7 +94,10 @@ class ApiContractTest {
             stored.call("POST", "/group/seek?share=g", "{'to':'earliest'}");
             stored.call("POST", "/backup", "{'directory':'" + data.resolve("backup") + "'}");
             stored.call("POST", "/backup/saved", "{'time':'2026-01-01T00:00:00Z'}");
-            Stream.of(subscription, "/streams/s", "/sharing/rules?share=x")
+            Stream.of(
+                            subscription + "?discard=true",
+                            "/streams/s?discard=true",
+                            "/sharing/rules?share=x")
                     .forEach(path -> stored.call("DELETE", path, ""));
         }
     }

@@ -49,12 +49,14 @@ class LowerLimitsIT extends ApplyingBroker {
     }
 
     @Test
-    void aLimitThatRemovesOnlyFinishedJobsNeedsNoConsent() throws IOException {
+    void aLimitRemovesFinishedJobsFirstAndCountsThem() throws IOException {
         output(apply(FILE.formatted(1, "max-age: 7d")));
         publish("jobs", 30);
         api.call("POST", "/group/seek?share=pool", "{'to': 20}");
 
-        output(apply(FILE.formatted(1, "max-age: 1d, max-messages: 10, max-bytes: 1MiB")));
+        String lower = apply(FILE.formatted(1, "max-age: 1d, max-messages: 10, max-bytes: 1MiB"));
+        assertThat(rotamq(lower).err()).contains("20 finished jobs").doesNotContain("unfinished");
+        output(lower + " --discard");
 
         api.awaitValue("/streams/jobs", "/messages", 10);
         assertThat(backlog("pool")).isEqualTo(10);
@@ -103,7 +105,7 @@ class LowerLimitsIT extends ApplyingBroker {
     }
 
     @Test
-    void countsDeadLettersAndJobsWithoutAGroupButNotAnArchive() {
+    void countsDeadLettersAndTheMessagesOfStreamsWithoutAGroup() {
         output("groups create pool jobs/# --dead-letter-topic dead/0");
         output("streams create waiting --topics dead/# --until-acknowledged");
         output("streams create archive --topics dead/#");
@@ -115,7 +117,8 @@ class LowerLimitsIT extends ApplyingBroker {
                 .containsExactly("about 2 dead letters");
         assertThat(losses("waiting", "'max-messages': 1").findValuesAsString("text"))
                 .containsExactly("2 unfinished jobs");
-        assertThat(losses("archive", "'max-messages': 1")).isEmpty();
+        assertThat(losses("archive", "'max-messages': 1").findValuesAsString("text"))
+                .containsExactly("2 messages");
     }
 
     @Test
@@ -141,7 +144,9 @@ class LowerLimitsIT extends ApplyingBroker {
                 .contains("would give up 2 unfinished jobs of group pool");
         assertThat(api.get("/streams/pool").at("/retention/max-messages").asInt()).isZero();
 
-        Cli done = rotamq("streams update pool --max-messages 10");
+        assertThat(rotamq("streams update pool --max-messages 10").err())
+                .contains("2 unfinished jobs", "--discard");
+        Cli done = rotamq("streams update pool --max-messages 10 --discard");
         assertThat(done.status()).isZero();
         assertThat(done.err()).contains("stream pool give up 2 unfinished jobs of group pool");
         api.awaitValue("/group?share=pool", "/waiting/messages", 10);

@@ -185,7 +185,7 @@ class ColdStreamsIT {
         assertReceives(consumer, 0, 15);
         awaitSegments(14);
         assertThat(segmentFiles()).as("nothing of the stream that is not selected").hasSize(14);
-        operator.streams("delete eu-orders");
+        operator.streams("delete eu-orders --discard");
         eventually(
                 () ->
                         assertThat(archive.toFile().list())
@@ -253,7 +253,7 @@ class ColdStreamsIT {
         admin.backup(backup);
         assertThat(StreamOperator.rotamq("store", "inspect", "--store", backup.toString()).text())
                 .containsIgnoringCase("cold");
-        operator.streams("update eu-orders --max-bytes 5KiB");
+        operator.streams("update eu-orders --max-bytes 5KiB --discard");
         awaitSegments(3);
         assertThat(segmentFiles()).hasSize(3);
 
@@ -274,7 +274,7 @@ class ColdStreamsIT {
         assertThat(operator.attempt("read eu-orders").text())
                 .contains(lost.getFileName() + " with offsets 0 to 0 is missing");
 
-        operator.streams("update eu-orders --max-messages 9");
+        operator.streams("update eu-orders --max-messages 9 --discard");
 
         assertReceives(consumer(), 1, 10);
     }

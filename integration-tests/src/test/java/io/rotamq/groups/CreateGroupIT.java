@@ -373,7 +373,7 @@ class CreateGroupIT {
         JsonNode answer = api.call("POST", "/groups", named("{'share':'@','filter':'@/#'}"));
 
         assertThat(answer.path("moving").asString("")).contains("Moving the backlog");
-        assertThat(refusal("delete @")).contains("unfinished jobs");
+        assertThat(refusal("delete @")).contains("unfinished job");
         worker.acknowledge(running);
         succeed("create @ @/#");
         assertThat(group().path("problems").findValuesAsString("kind"))
@@ -387,7 +387,7 @@ class CreateGroupIT {
         succeed("create @-idle @/b");
         publish("job");
 
-        assertThat(refusal("delete @")).contains("unfinished jobs (1)", "--discard");
+        assertThat(refusal("delete @")).contains("1 unfinished job", "--discard");
         assertThat(succeed("delete @ --discard").out()).doesNotContain("stream");
         assertThat(succeed("delete @-idle --discard").out()).contains(named("and the stream @."));
         assertThat(api.status("GET", "/streams/" + name)).isEqualTo(404);
@@ -415,7 +415,7 @@ class CreateGroupIT {
         api.awaitValue("/group?share=" + name, "/connected", 0);
         publish("job");
 
-        assertThat(refusal("delete @")).contains("unfinished jobs (1)");
+        assertThat(refusal("delete @")).contains("1 unfinished job");
         assertThat(succeed("delete @ --discard").out()).contains(named("Deleted $share/@/@/#."));
 
         ApiBroker.eventually(

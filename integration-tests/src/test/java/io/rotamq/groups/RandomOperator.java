@@ -137,7 +137,7 @@ final class RandomOperator {
                         .toList())
                 .ifPresent(
                         stream -> {
-                            broker.run("streams delete " + stream.name);
+                            broker.run("streams delete " + stream.name + " --discard");
                             model.streams.remove(stream);
                         });
     }
@@ -265,7 +265,7 @@ final class RandomOperator {
     void deleteGroup(Group group) {
         if (group.backlog() > 0) {
             Cli refused = broker.attempt("groups delete " + group.name);
-            assertThat(refused.err()).contains("has unfinished jobs", "--discard");
+            assertThat(refused.err()).contains("unfinished job", "--discard");
         }
         discardLetters(group);
         broker.run("groups delete " + group.name + " --discard");

@@ -67,7 +67,7 @@ class RedefineGroupIT {
                 .anyMatch(line -> line.matches("rotamq_share_group_changing.* 1(\\.0)?"))
                 .anyMatch(line -> line.matches("rotamq_share_group_backlog_messages.* 3(\\.0)?"));
         succeed("groups set @ --filter $share/@/@/+/kwh --partitions 4");
-        assertThat(refusal("groups delete @")).contains("unfinished jobs (3)");
+        assertThat(refusal("groups delete @")).contains("3 unfinished jobs");
 
         assertThat(drain()).containsExactly("1", "2", "3");
         // Removes only the rule of the former filter, so max-members stays.
@@ -146,7 +146,7 @@ class RedefineGroupIT {
 
         assertThat(group().at("/change/later-jobs").asInt()).isEqualTo(2);
         assertThat(succeed("export").out()).doesNotContain("$kept", named("@/#"));
-        assertThat(refusal("groups delete @")).contains("unfinished jobs (3)");
+        assertThat(refusal("groups delete @")).contains("3 unfinished jobs");
         assertThat(drain()).containsExactly("1", "2", "3");
     }
 
@@ -222,7 +222,7 @@ class RedefineGroupIT {
         succeed("groups set @ --partitions 2");
         publish("a", "2", "3");
 
-        assertThat(api.call("DELETE", named("/streams/@"), "").path("dropped").asInt())
+        assertThat(api.call("DELETE", named("/streams/@?discard=true"), "").path("dropped").asInt())
                 .isEqualTo(3);
         assertThat(streams()).isEmpty();
     }

@@ -133,7 +133,7 @@ class DeadLettersTest {
     void followsRetentionAndAChangeOfTheTopic() {
         try (ApiBroker api = start()) {
             RawClient worker = reject(api, 3);
-            api.call("PATCH", "/streams/s-dead", "{'retention':{'max-messages':2}}");
+            api.call("PATCH", "/streams/s-dead?discard=true", "{'retention':{'max-messages':2}}");
             api.awaitValue(GROUP, "/dead-letters", 2);
 
             api.call("PATCH", "/group?share=g", "{'dead-letter-topic':'failed'}");

@@ -88,7 +88,7 @@ class EndOfChangeIT {
         beginChange();
 
         assertThat(sendAsChangeEnds("DELETE", "/group?share=NAME", "").body())
-                .contains("has unfinished jobs (2)");
+                .contains("2 unfinished jobs");
     }
 
     @ParameterizedTest
@@ -120,7 +120,7 @@ class EndOfChangeIT {
     private void beginChange() {
         group.publish(1, 1);
         earlierJob = worker.delivery();
-        group.output("groups set NAME --filter NAME/+");
+        group.output("groups set NAME --filter NAME/+ --discard");
         group.await("/change/waits-for", "jobs");
         group.publish(2, 1);
     }

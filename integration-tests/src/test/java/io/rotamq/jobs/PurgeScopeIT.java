@@ -105,7 +105,7 @@ class PurgeScopeIT {
         publish("other/m17", "job");
         reject("other");
         run("groups set other --partitions 2 --wait");
-        run("streams delete press");
+        run("streams delete press --discard");
         assertThat(Cli.run("streams", "purge", "press", "--key", "m17", "--admin", api.url()).err())
                 .contains("several deleted streams had the name press");
         assertThat(run("streams purge press-2 --key m17").out()).contains("1 dead letter.");

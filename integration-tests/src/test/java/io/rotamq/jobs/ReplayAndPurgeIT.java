@@ -148,7 +148,7 @@ class ReplayAndPurgeIT {
                                         "-c",
                                         "echo " + answer + " | script -qec \"$0\" /dev/null",
                                         seek));
-                terminal.awaitOutput("This drops 3 unfinished jobs");
+                terminal.awaitOutput(" 3 unfinished jobs of ");
                 assertThat(terminal.awaitStatus(Wait.LIMIT)).isEqualTo(answer.equals("y") ? 0 : 1);
                 group.await("/waiting/messages", answer.equals("y") ? 0 : 3);
             }
@@ -184,8 +184,7 @@ class ReplayAndPurgeIT {
             strings = {
                 "groups purge NAME",
                 "groups delete NAME --discard",
-                "streams unsubscribe NAME NAME",
-                "streams delete NAME",
+                "streams delete NAME --discard",
                 "groups seek NAME latest"
             })
     void everyCommandThatGivesJobsUpSaysHowManyAndCountsThem(String command) {
@@ -270,7 +269,7 @@ class ReplayAndPurgeIT {
                         api, "--key topic-level:2 --partitions 2 --keep 1h --max-attempts 1");
         giveUp(group, 2, "no total");
         group.publish(finished ? 0 : 2, 2);
-        group.output("groups set NAME " + change + (finished ? " --wait" : ""));
+        group.output("groups set NAME --discard " + change + (finished ? " --wait" : ""));
         group.publish(2, 2);
         long before = purged();
         int jobs = finished ? 1 : 2;

@@ -68,7 +68,7 @@ class CheckpointsAcrossChangesIT {
         pool.drain(INSERT);
         giveAllUp(pool);
         assertThat(pool.deadLetters()).as("one of an applied job, two of a refused one").hasSize(3);
-        run(pool, "groups set @ --wait " + change);
+        run(pool, "groups set @ --discard --wait " + change);
 
         pool.execute("ALTER TABLE job DROP CONSTRAINT job_n_check").redrive();
         assertThat(pool.drain(INSERT)).doesNotContain("missing");
@@ -77,7 +77,7 @@ class CheckpointsAcrossChangesIT {
         assertThat(rows(pool)).containsExactlyInAnyOrder("1", "-1");
 
         giveAllUp(pool);
-        run(pool, "groups set @ --wait --filter @/+/# --key client-id");
+        run(pool, "groups set @ --discard --wait --filter @/+/# --key client-id");
         pool.redrive();
         assertThat(pool.drain(INSERT)).contains("skipped").doesNotContain("missing");
         assertThat(rows(pool)).containsExactlyInAnyOrder("1", "-1");
@@ -97,7 +97,7 @@ class CheckpointsAcrossChangesIT {
         pool.saveDatabase();
         pool.publish("a1", "a2");
         pool.drain(INSERT);
-        run(pool, "groups set @ --wait --filter @/+ --key topic");
+        run(pool, "groups set @ --discard --wait --filter @/+ --key topic");
         return pool;
     }
 

@@ -144,14 +144,14 @@ class StreamsCommandIT {
         assertThat(operator.streams("read notes --from 1"))
                 .contains("memo base64:/w==")
                 .hasLineCount(1);
-        assertThat(operator.streams("update notes --max-messages 1"))
+        assertThat(operator.streams("update notes --max-messages 1 --discard"))
                 .contains("max-age 7d", "client-subscriptions true");
         assertThat(operator.streams("update notes --no-client-subscriptions"))
                 .contains("client-subscriptions false");
         awaitShown("notes", ", messages 1");
         assertThat(operator.http("PATCH", "/notes", "{'retention': {'max-age': null}}").text())
                 .contains("\"max-age\":\"0s\"");
-        operator.streams("delete notes");
+        operator.streams("delete notes --discard");
         assertThat(operator.streams("list")).contains("fixed").doesNotContain("notes");
         operator.streams("create notes --topic memo");
         assertThat(operator.streams("read notes")).isEmpty();

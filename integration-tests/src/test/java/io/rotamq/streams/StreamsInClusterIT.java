@@ -298,7 +298,7 @@ class StreamsInClusterIT {
                                 .text())
                 .contains("Replaying 29 finished jobs");
         workers.await(() -> workers.seen.size() == 89);
-        nodes.operator(1).streams("delete " + name);
+        nodes.operator(1).streams("delete " + name + " --discard");
         assertThat(nodes.operator(0).attempt("show " + name).text()).contains("there is no stream");
     }
 

@@ -3,6 +3,8 @@ package io.rotamq.api.deadletter;
 import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiRequest;
 import io.rotamq.api.Selections;
+import io.rotamq.api.consent.Consent;
+import io.rotamq.api.consent.Loss;
 import io.rotamq.api.deadletter.DeadLetterService.Letter;
 import io.rotamq.api.paging.MergedList;
 import io.rotamq.core.stream.deadletter.DeadLetterCause;
@@ -112,14 +114,43 @@ public final class DeadLetterRequests {
                 (ids, limit) -> letters.redrive(group, ids, limit));
     }
 
-    public Map<String, ?> discard(ApiRequest request, SubscriptionFilter group)
+    /** The oldest go first, so a confirmed count spares those that have come since. */
+    public Object discard(ApiRequest request, SubscriptionFilter group)
+            throws ApiException, IOException {
+        Consent consent = Consent.impliedBy(request);
+        int most = (int) Math.min(consent.limit(), DeadLetterService.MAX_DECIDED);
+        return consent.run(
+                () -> consent.isCounted() ? List.of() : selected(request, group),
+                () ->
+                        decide(
+                                "discarded",
+                                request,
+                                group,
+                                DeadLetterService.MAX_DECIDED,
+                                (ids, limit) ->
+                                        letters.discard(
+                                                group,
+                                                ids == null
+                                                        ? null
+                                                        : ids.subList(
+                                                                0, Math.min(ids.size(), most)),
+                                                Math.min(limit, most))));
+    }
+
+    private List<Loss> selected(ApiRequest request, SubscriptionFilter group)
             throws StreamException, ApiException, IOException {
-        return decide(
-                "discarded",
-                request,
-                group,
-                DeadLetterService.MAX_DECIDED,
-                (ids, limit) -> letters.discard(group, ids, limit));
+        JsonNode body = Selections.body(request);
+        List<String> ids = Selections.ids(body, "dead letters", "limit", "error");
+        String error = Selections.text(body, "error");
+        long count;
+        if (ids != null) {
+            count = ids.size();
+        } else if (error != null) {
+            count = letters.search(group).select(DeadLetterCause.of(error), 1).count();
+        } else {
+            count = letters.list(group, null, 1).total();
+        }
+        return List.of(Loss.of(count, true, "dead letter", ""));
     }
 
     /**

@@ -141,8 +141,18 @@ public final class DeadLetterService {
 
     /** Of the whole cluster. */
     public Counts counts() {
+        return countsAt(places(topics()));
+    }
+
+    /** Only the letters in one stream. */
+    public Counts countsIn(String stream) {
+        return countsAt(
+                places(topics()).stream().filter(each -> each.stream().equals(stream)).toList());
+    }
+
+    private Counts countsAt(List<Place> places) {
         List<BlockingCall.Request<List<DeadLetterReply>>> requests = new ArrayList<>();
-        for (Place place : places(topics())) {
+        for (Place place : places) {
             requests.add(
                     then ->
                             streams.deadLetters(

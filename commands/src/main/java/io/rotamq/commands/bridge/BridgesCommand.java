@@ -2,6 +2,7 @@ package io.rotamq.commands.bridge;
 
 import io.rotamq.commands.group.DeadLettersCommand;
 import io.rotamq.commands.remote.AdminClient;
+import io.rotamq.commands.remote.DiscardOption;
 import io.rotamq.commands.remote.ListOptions;
 import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
@@ -241,7 +242,8 @@ public final class BridgesCommand extends RemoteCommand {
                             paramLabel = "ID",
                             split = ",",
                             description = "Give these up; or all.")
-                    @Nullable List<String> discard) {
+                    @Nullable List<String> discard,
+            @Mixin DiscardOption.Yes yes) {
         List<String> ids = redrive == null ? discard : redrive;
         if (ids == null) {
             return run(
@@ -268,7 +270,7 @@ public final class BridgesCommand extends RemoteCommand {
                                     redrive == null
                                             ? "/dead-letters/discard"
                                             : "/dead-letters/redrive");
-                    return DeadLettersCommand.decide(context, broker, path, field, ids);
+                    return DeadLettersCommand.decide(context, broker, path, field, ids, null, yes);
                 },
                 answer -> printLine(DeadLettersCommand.summary(answer, field)));
     }

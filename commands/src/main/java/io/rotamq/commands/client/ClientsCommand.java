@@ -1,6 +1,7 @@
 package io.rotamq.commands.client;
 
 import io.rotamq.commands.remote.AdminClient;
+import io.rotamq.commands.remote.DiscardOption;
 import io.rotamq.commands.remote.ListOptions;
 import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
@@ -248,10 +249,15 @@ public final class ClientsCommand extends RemoteCommand {
     int delete(
             @Mixin JsonOptions api,
             @Parameters(index = "0", paramLabel = "CLIENT", description = "The client identifier.")
-                    String id) {
+                    String id,
+            @Mixin DiscardOption discard) {
         return run(
                 api,
-                broker -> broker.delete("/api/v1/client", Map.of("id", id)),
+                broker ->
+                        discard.send(
+                                consent ->
+                                        broker.delete(
+                                                "/api/v1/client", consent.addTo(Map.of("id", id)))),
                 _ -> printLine("Deleted the session of " + id));
     }
 

@@ -1,6 +1,7 @@
 package io.rotamq.commands.delayed;
 
 import io.rotamq.commands.remote.AdminClient;
+import io.rotamq.commands.remote.DiscardOption;
 import io.rotamq.commands.remote.ListOptions;
 import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
@@ -94,7 +95,8 @@ public final class DelayedCommand extends RemoteCommand {
                             description = "Those whose TOPIC matches.",
                             defaultValue = "")
                     String filter,
-            @Option(names = "--all", description = "Every delayed message.") boolean all) {
+            @Option(names = "--all", description = "Every delayed message.") boolean all,
+            @Mixin DiscardOption discard) {
         if (Stream.of(ids != null, !filter.isEmpty(), all).filter(given -> given).count() != 1) {
             context.printError("give ids, --topic or --all");
             return ExitStatus.USAGE;
@@ -103,7 +105,7 @@ public final class DelayedCommand extends RemoteCommand {
                 api,
                 broker ->
                         ids == null
-                                ? cancelMatching(broker, filter)
+                                ? discard.send(consent -> cancelMatching(broker, filter, consent))
                                 : outcome(cancelEach(broker, ids), 0),
                 this::printCancelled);
     }
@@ -127,8 +129,10 @@ public final class DelayedCommand extends RemoteCommand {
         }
     }
 
-    private JsonNode cancelMatching(AdminClient broker, String filter) throws AdminClient.Failed {
-        Map<String, String> query = new HashMap<>();
+    private JsonNode cancelMatching(
+            AdminClient broker, String filter, DiscardOption.Consent consent)
+            throws AdminClient.Failed {
+        Map<String, String> query = new HashMap<>(consent.addTo(Map.of()));
         query.put(filter.isEmpty() ? "all" : "filter", filter.isEmpty() ? "true" : filter);
         long cancelled = 0;
         long uncertain = 0;

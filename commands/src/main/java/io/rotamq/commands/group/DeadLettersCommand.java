@@ -1,6 +1,7 @@
 package io.rotamq.commands.group;
 
 import io.rotamq.commands.remote.AdminClient;
+import io.rotamq.commands.remote.DiscardOption;
 import io.rotamq.commands.remote.JsonApiCommand;
 import io.rotamq.commands.remote.ListOptions;
 import io.rotamq.commands.terminal.CommandContext;
@@ -38,6 +39,7 @@ public final class DeadLettersCommand extends JsonApiCommand {
 
     @Mixin private GroupArguments group = new GroupArguments();
     @Mixin private WidthOption width = new WidthOption();
+    @Mixin private DiscardOption.Yes yes = new DiscardOption.Yes();
 
     @Option(
             names = "--redrive",
@@ -159,17 +161,33 @@ public final class DeadLettersCommand extends JsonApiCommand {
 
     private JsonNode decide(AdminClient broker, String action, String field, List<String> ids)
             throws AdminClient.Failed {
-        String path = group.path(PATH + action);
-        return error == null
-                ? decide(context, broker, path, field, ids)
-                : decideAll(context, broker, path, field, Map.of("all", true, "error", error));
+        return decide(context, broker, group.path(PATH + action), field, ids, error, yes);
     }
 
+    /** Takes the named letters, or all, or all with an error. */
     public static JsonNode decide(
-            CommandContext context, AdminClient broker, String path, String field, List<String> ids)
+            CommandContext context,
+            AdminClient broker,
+            String path,
+            String field,
+            List<String> ids,
+            @Nullable String error,
+            DiscardOption.Yes yes)
             throws AdminClient.Failed {
         if (ALL.equals(ids)) {
-            return decideAll(context, broker, path, field, Map.of("all", true));
+            Map<String, Object> all =
+                    error == null ? Map.of("all", true) : Map.of("all", true, "error", error);
+            return field.equals("discarded")
+                    ? yes.send(
+                            consent ->
+                                    decideAll(
+                                            context,
+                                            broker,
+                                            consent.addTo(path),
+                                            field,
+                                            all,
+                                            consent.count()))
+                    : decideAll(context, broker, path, field, all, Long.MAX_VALUE);
         }
         JsonNode answer = broker.post(path, Map.of("ids", ids));
         answer.path("unknown")
@@ -186,12 +204,13 @@ public final class DeadLettersCommand extends JsonApiCommand {
             AdminClient broker,
             String path,
             String field,
-            Map<String, Object> selection)
+            Map<String, Object> selection,
+            long confirmed)
             throws AdminClient.Failed {
         Map<String, Object> body = new HashMap<>(selection);
         JsonNode answer = broker.post(path, body);
         long handled = answer.path(field).asLong(0);
-        long initial = handled + answer.path("remaining").asLong(0);
+        long initial = Math.min(confirmed, handled + answer.path("remaining").asLong(0));
         while (handled < initial && answer.path(field).asLong(0) > 0) {
             context.err().println(handled + " of " + initial + " " + field);
             body.put("limit", Math.min(BATCH, initial - handled));

@@ -1,6 +1,7 @@
 package io.rotamq.commands.group;
 
 import io.rotamq.commands.remote.AdminClient;
+import io.rotamq.commands.remote.DiscardOption;
 import io.rotamq.commands.remote.JsonApiCommand;
 import io.rotamq.commands.remote.ListOptions;
 import io.rotamq.commands.remote.OptionFlags;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -87,7 +89,7 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
                                         "--show",
                                         "--wide",
                                         "--json")
-                                .section("Deciding", "--redrive", "--discard")
+                                .section("Deciding", "--redrive", "--discard", "--yes")
                                 .applyTo(
                                         CommandSpec.forAnnotatedObject(
                                                 new DeadLettersCommand(context))));
@@ -208,7 +210,9 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
                             paramLabel = "[FILTER] POSITION",
                             description = Position.ALLOWED + ".")
                     List<String> rest,
-            @Mixin SeekOptions seek) {
+            @Option(names = "--partition", paramLabel = "N", description = "Default: all.")
+                    @Nullable String partition,
+            @Mixin DiscardOption discard) {
         return run(
                 api,
                 broker -> {
@@ -219,7 +223,11 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
                                             GroupArguments.query(
                                                     share,
                                                     rest.size() > 1 ? rest.getFirst() : null));
-                    return seek.send(broker, path, rest.getLast());
+                    Map<String, String> body = new HashMap<>(Map.of("to", rest.getLast()));
+                    if (partition != null) {
+                        body.put("partition", partition);
+                    }
+                    return discard.send(consent -> broker.post(consent.addTo(path), body));
                 },
                 answer -> {
                     printLine("Moved to " + answer.path("to").asString("") + ".");
@@ -235,20 +243,25 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
     @Command(
             name = "purge",
             description = "Drops a group's backlog, on all nodes, and says how large it was.")
-    int purge(@Mixin JsonOptions api, @Mixin GroupArguments group, @Mixin PurgeOptions options) {
+    int purge(
+            @Mixin JsonOptions api,
+            @Mixin GroupArguments group,
+            @Option(names = "--dry-run", description = "Only count what would be purged.")
+                    boolean dryRun,
+            @Mixin DiscardOption discard) {
         return run(
                 api,
-                broker -> {
-                    options.confirm(() -> losses(countBacklog(broker, group)));
-                    return options.isDryRun()
-                            ? countBacklog(broker, group)
-                            : broker.delete(GROUP + "/backlog", group.query());
-                },
+                broker ->
+                        dryRun
+                                ? countBacklog(broker, group)
+                                : discard.send(
+                                        consent ->
+                                                broker.delete(
+                                                        GROUP + "/backlog",
+                                                        consent.addTo(group.query()))),
                 answer ->
                         printLine(
-                                (options.isDryRun()
-                                                ? "Messages that would be purged: "
-                                                : "Messages purged: ")
+                                (dryRun ? "Messages that would be purged: " : "Messages purged: ")
                                         + upTo(answer)
                                         + answer.path("purged").asLong(0)));
     }
@@ -263,13 +276,6 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
         return answer.set("warnings", plan.path("warnings"));
     }
 
-    private static String losses(JsonNode answer) {
-        long jobs = answer.path("purged").asLong(0);
-        return jobs == 0
-                ? ""
-                : "This drops " + upTo(answer) + JobCounts.of(jobs, "unfinished job") + ".";
-    }
-
     private static String upTo(JsonNode answer) {
         return answer.path("exact").asBoolean(true) ? "" : "up to ";
     }
@@ -277,23 +283,17 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
     @Command(
             name = "delete",
             description = {
-                "Deletes a durable group that has finished its jobs. Its dead letters stay.",
+                "Deletes a durable group. Its dead letters stay. Unfinished or kept jobs go only"
+                    + " with consent.",
                 "A stream that keeps jobs until they are acknowledged goes with its last group.",
                 "A plain group is deleted once no worker is connected, by ending the subscriptions"
                         + " of the offline ones."
             })
-    int delete(
-            @Mixin JsonOptions api,
-            @Mixin GroupArguments group,
-            @Option(names = "--discard", description = "Give up its unfinished jobs.")
-                    boolean discard) {
+    int delete(@Mixin JsonOptions api, @Mixin GroupArguments group, @Mixin DiscardOption discard) {
         return run(
                 api,
-                broker -> {
-                    Map<String, String> query = new HashMap<>(group.query());
-                    query.put("discard", Boolean.toString(discard));
-                    return broker.delete(GROUP, query);
-                },
+                broker ->
+                        discard.send(consent -> broker.delete(GROUP, consent.addTo(group.query()))),
                 answer -> {
                     String stream = answer.path("deleted-stream").asString("");
                     printLine(

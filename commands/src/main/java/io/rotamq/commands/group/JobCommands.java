@@ -1,6 +1,7 @@
 package io.rotamq.commands.group;
 
 import io.rotamq.commands.remote.AdminClient;
+import io.rotamq.commands.remote.DiscardOption;
 import io.rotamq.commands.remote.JsonApiCommand;
 import io.rotamq.commands.remote.ListOptions;
 import io.rotamq.commands.terminal.CommandContext;
@@ -45,6 +46,7 @@ final class JobCommands {
 
         @Mixin private GroupArguments group = new GroupArguments();
         @Mixin private WidthOption width = new WidthOption();
+        @Mixin private DiscardOption discard = new DiscardOption();
 
         @Option(
                 names = "--state",
@@ -97,7 +99,14 @@ final class JobCommands {
                     "only failing jobs can be retried or skipped");
             check(all || key == null, "--key goes with all, not with ids");
             String path = group.path(JOBS + (retry == null ? "/skip" : "/retry"));
-            JsonNode answer = all ? decideAll(broker, path) : broker.post(path, Map.of("ids", ids));
+            JsonNode answer;
+            if (!all) {
+                answer = broker.post(path, Map.of("ids", ids));
+            } else if (retry != null) {
+                answer = decideAll(broker, path);
+            } else {
+                answer = discard.send(consent -> decideAll(broker, consent.addTo(path)));
+            }
             answer.path("left-out")
                     .forEach(
                             job ->

@@ -1,6 +1,7 @@
 package io.rotamq.commands.group;
 
 import io.rotamq.commands.remote.AdminClient;
+import io.rotamq.commands.remote.DiscardOption;
 import io.rotamq.commands.remote.JsonApiCommand;
 import io.rotamq.commands.remote.OptionFlags;
 import io.rotamq.commands.terminal.CommandContext;
@@ -42,6 +43,7 @@ final class SetGroupCommand extends JsonApiCommand {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private GroupArguments group = new GroupArguments();
     @Mixin private Patterns patterns = new Patterns();
+    @Mixin private DiscardOption discard = new DiscardOption();
 
     @Option(
             names = "--partitions",
@@ -71,13 +73,14 @@ final class SetGroupCommand extends JsonApiCommand {
                     "nothing to set (see " + command + " --help)", ExitStatus.USAGE);
         }
         if (group.isSet() && patterns.share == null) {
-            JsonNode answer = broker.patch(group.path(""), stated);
+            JsonNode answer =
+                    discard.send(consent -> broker.patch(consent.addTo(group.path("")), stated));
             print(waits ? awaitChange(broker, answer) : answer);
             return;
         }
         Map<String, String> rule = patterns.of(group);
         rule.putAll(stated);
-        print(broker.patch(GroupsCommand.RULES, rule));
+        print(discard.send(consent -> broker.patch(consent.addTo(GroupsCommand.RULES), rule)));
     }
 
     private JsonNode awaitChange(AdminClient broker, JsonNode first) throws AdminClient.Failed {

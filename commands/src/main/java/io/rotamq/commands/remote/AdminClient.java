@@ -43,12 +43,20 @@ public final class AdminClient implements AutoCloseable {
         /** 0 without a response. */
         private final int httpStatus;
 
+        /** The body of the response. */
+        private final transient JsonNode problem;
+
         public Failed(String message, int status) {
-            this(message, status, 0);
+            this(message, status, 0, JSON.missingNode());
         }
 
-        private Failed(String message, int status, int httpStatus) {
+        JsonNode problem() {
+            return problem;
+        }
+
+        private Failed(String message, int status, int httpStatus, JsonNode problem) {
             super(message, null, false, false);
+            this.problem = problem;
             this.status = status;
             this.httpStatus = httpStatus;
         }
@@ -180,7 +188,7 @@ public final class AdminClient implements AutoCloseable {
             throw failed("the broker requires a token: set ROTAMQ_TOKEN or pass --token-file");
         }
         boolean wrongUsage = status == 400;
-        throw new Failed(problem, wrongUsage ? ExitStatus.USAGE : ExitStatus.FAILED, status);
+        throw new Failed(problem, wrongUsage ? ExitStatus.USAGE : ExitStatus.FAILED, status, json);
     }
 
     private static Failed failed(String message) {

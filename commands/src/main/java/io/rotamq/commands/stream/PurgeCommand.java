@@ -1,7 +1,8 @@
 package io.rotamq.commands.stream;
 
-import io.rotamq.commands.group.PurgeOptions;
 import io.rotamq.commands.remote.AdminClient;
+import io.rotamq.commands.remote.DiscardOption;
+import io.rotamq.commands.remote.DiscardOption.Consent;
 import io.rotamq.commands.remote.JsonApiCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.JobCounts;
@@ -39,7 +40,10 @@ final class PurgeCommand extends JsonApiCommand {
             description = "The key, such as the name of a device.")
     private String key = "";
 
-    @Mixin private PurgeOptions options = new PurgeOptions();
+    @Option(names = "--dry-run", description = "Only count what would be purged.")
+    private boolean onlyCounts;
+
+    @Mixin private DiscardOption discard = new DiscardOption();
 
     PurgeCommand(CommandContext context) {
         super(context);
@@ -47,18 +51,26 @@ final class PurgeCommand extends JsonApiCommand {
 
     @Override
     protected void execute(AdminClient broker) throws AdminClient.Failed {
-        options.confirm(() -> losses(run(broker, true)));
-        print(run(broker, options.isDryRun()));
+        Consent consent = new Consent("");
+        if (discard.asks() && !onlyCounts) {
+            JsonNode counted = run(broker, true, consent);
+            if (counted.path("messages").asLong(0) + counted.path("dead-letters").asLong(0) > 0) {
+                DiscardOption.confirm(question(counted));
+            }
+            consent = new Consent(counted.path("confirm").asString(""));
+        }
+        print(run(broker, onlyCounts, consent));
     }
 
     /** Repeats the request to its end, and adds up the counts. */
-    private JsonNode run(AdminClient broker, boolean dryRun) throws AdminClient.Failed {
-        String path = stream.path() + "/purge";
-        Map<String, Object> body = new HashMap<>(Map.of("key", key));
-        if (dryRun) {
-            body.put("dry-run", true); // An earlier release refuses the field.
-        }
-        ObjectNode total = (ObjectNode) broker.post(path, body);
+    private JsonNode run(AdminClient broker, boolean dryRun, Consent consent)
+            throws AdminClient.Failed {
+        Map<String, Object> body = new HashMap<>(Map.of("key", key, "dry-run", dryRun));
+        ObjectNode total = (ObjectNode) broker.post(consent.addTo(stream.path() + "/purge"), body);
+        // All steps of a count end at the time of the first.
+        String path =
+                new Consent(total.path("confirm").asString(consent.value()))
+                        .addTo(stream.path() + "/purge");
         while (total.hasNonNull("next-cursor")) {
             context.err()
                     .println(
@@ -87,13 +99,17 @@ final class PurgeCommand extends JsonApiCommand {
     }
 
     /** The warnings may say that another stream or key was meant, so they cannot wait. */
-    private static String losses(JsonNode answer) {
-        if (answer.path("unfinished").asLong(0) == 0) {
-            return "";
-        }
+    private static String question(JsonNode answer) {
         List<String> lines = new ArrayList<>();
         answer.path("warnings").forEach(each -> lines.add("Warning: " + each.asString("")));
-        lines.add("This drops " + jobsByGroup(answer) + ".");
+        lines.add(
+                "This gives up %s and %s.%s"
+                        .formatted(
+                                JobCounts.of(answer.path("messages").asLong(0), "message"),
+                                JobCounts.of(answer.path("dead-letters").asLong(0), "dead letter"),
+                                answer.path(GROUPS).isEmpty()
+                                        ? ""
+                                        : " That drops " + jobsByGroup(answer) + "."));
         return lines.stream()
                 .map(Table::escapeControls)
                 .collect(Collectors.joining(System.lineSeparator()));
@@ -115,13 +131,13 @@ final class PurgeCommand extends JsonApiCommand {
         printLine(
                 "%s %s of the key %s, with %s and %s."
                         .formatted(
-                                options.isDryRun() ? "Would purge" : "Purged",
+                                onlyCounts ? "Would purge" : "Purged",
                                 JobCounts.of(answer.path("messages").asLong(0), "message"),
                                 key,
                                 JobCounts.of(answer.path("unfinished").asLong(0), "unfinished job"),
                                 JobCounts.of(
                                         answer.path("dead-letters").asLong(0), "dead letter")));
-        if (options.isDryRun() && !answer.path(GROUPS).isEmpty()) {
+        if (onlyCounts && !answer.path(GROUPS).isEmpty()) {
             printLine("That drops " + jobsByGroup(answer) + ".");
         }
     }

@@ -1,6 +1,7 @@
 package io.rotamq.commands.stream;
 
 import io.rotamq.commands.remote.AdminClient;
+import io.rotamq.commands.remote.DiscardOption;
 import io.rotamq.commands.remote.JsonApiCommand;
 import io.rotamq.commands.remote.ListOptions;
 import io.rotamq.commands.remote.OptionFlags;
@@ -132,9 +133,10 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
             @Option(
                             names = "--dry-run",
                             description =
-                                    "Change nothing, and count the unfinished jobs that lower"
+                                    "Change nothing, and count the messages that lower"
                                             + " limits would give up.")
-                    boolean dryRun) {
+                    boolean dryRun,
+            @Mixin DiscardOption discard) {
         return run(
                 api,
                 broker -> {
@@ -142,7 +144,9 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
                     if (dryRun) {
                         request.put("dry-run", true);
                     }
-                    JsonNode answer = broker.patch(stream.path(), request);
+                    JsonNode answer =
+                            discard.send(
+                                    consent -> broker.patch(consent.addTo(stream.path()), request));
                     return !request.containsKey(StreamOption.SLOTS.key()) || noWait || dryRun
                             ? answer
                             : awaitMoves(broker, stream.path(), answer);
@@ -154,8 +158,7 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
                         printLine(
                                 answer.has("losses")
                                         ? "Nothing was changed."
-                                        : "Nothing was changed. The update would give up no"
-                                                + " unfinished job.");
+                                        : "Nothing was changed. The update would give up nothing.");
                     }
                 });
     }
@@ -209,11 +212,16 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
                 answer -> StreamTables.stream(answer, context.out()));
     }
 
-    @Command(name = "delete", description = "Deletes a stream with its messages and groups.")
-    int delete(@Mixin JsonOptions api, @Mixin StreamArguments stream) {
+    @Command(
+            name = "delete",
+            description = "Deletes a stream with its groups. Its messages go only with consent.")
+    int delete(
+            @Mixin JsonOptions api, @Mixin StreamArguments stream, @Mixin DiscardOption discard) {
         return run(
                 api,
-                broker -> broker.delete(stream.path(), Map.of()),
+                broker ->
+                        discard.send(
+                                consent -> broker.delete(stream.path(), consent.addTo(Map.of()))),
                 answer ->
                         printLine(
                                 "Deleted stream "

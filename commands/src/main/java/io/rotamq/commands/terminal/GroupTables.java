@@ -166,6 +166,9 @@ public final class GroupTables {
     }
 
     private static String kind(JsonNode group) {
+        if (group.path("deleted").asBoolean(false)) {
+            return "deleted";
+        }
         return (isDurable(group) ? "durable in stream " + text(group, "stream") : "plain")
                 + (group.path("paused").asBoolean(false) ? ", paused" : "");
     }

@@ -138,7 +138,7 @@ class DurableGroupWorkerIT {
             brokers.groups("seek", stream, "earliest");
             eventually(() -> assertThat(gate.count(Outcome.DUPLICATE)).isEqualTo(3));
         }
-        brokers.streams("delete", stream);
+        brokers.streams("delete", stream, "--discard");
         brokers.declare(stream);
         publish("A3", "A4");
         try (Worker worker = worker(adapter).start(gate)) {

@@ -116,6 +116,17 @@ final class OpenApiDocument {
                 alternatives.addObject().putArray("token").add(each.label());
             }
         }
+        if (operation
+                .path("parameters")
+                .findValuesAsString("$ref")
+                .contains("#/components/parameters/discard")) {
+            jsonContent(
+                    operation
+                            .withObjectProperty("responses")
+                            .putObject("202")
+                            .put("description", "Only counted"),
+                    operation.objectNode().put("$ref", "#/components/schemas/Forecast"));
+        }
         operation
                 .withObjectProperty("responses")
                 .putObject("default")

@@ -1,6 +1,7 @@
 package io.rotamq.server.apply;
 
 import io.rotamq.commands.remote.AdminClient;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -25,10 +26,15 @@ record AdminRequest(
         return new AdminRequest("DELETE", path, query, Map.of());
     }
 
-    void send(AdminClient broker) throws AdminClient.Failed {
-        String target = path + AdminClient.query(query);
+    /** Without {@code discard}, the broker refuses a loss that has come about since the plan. */
+    void send(AdminClient broker, boolean discard) throws AdminClient.Failed {
+        Map<String, String> sent = new HashMap<>(query);
+        if (discard && !method.equals("POST") && !path.equals(AclPlanner.PATH)) {
+            sent.put("discard", "true");
+        }
+        String target = path + AdminClient.query(sent);
         switch (method) {
-            case "DELETE" -> broker.delete(path, query);
+            case "DELETE" -> broker.delete(path, sent);
             case "PATCH" -> broker.patch(target, body);
             default -> {
                 // Each request for a new group waits a few seconds for its backlog to move.

@@ -50,7 +50,7 @@ public final class ApplyCommand extends JsonApiCommand {
     @Option(
             names = "--discard",
             description =
-                    "Give up the unfinished jobs and messages that lower limits or --prune remove.")
+                    "Give up the jobs and messages that lower limits, a new key or --prune remove.")
     private boolean discard;
 
     @Option(

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/** Has the broker try all requests of a plan, which also tells what lower limits would remove. */
+/** Has the broker try all requests of a plan, which also tells what they would remove. */
 final class BrokerCheck {
     private static final String PATH = "/api/v1/dry-run";
 
@@ -48,9 +48,19 @@ final class BrokerCheck {
         }
         for (int i = 0; i < accepted.size(); i++) {
             for (JsonNode loss : accepted.path(i).path("losses")) {
-                plan.removesByLimits(causes.get(i), loss.path("text").asString(""));
+                if (!isCountedByPlan(causes.get(i), loss)) {
+                    plan.givesUp(causes.get(i), loss.path("text").asString(""));
+                }
             }
         }
+    }
+
+    /**
+     * {@link Pruning} counts a stream's messages and a group's unfinished jobs without a dry run.
+     */
+    private static boolean isCountedByPlan(Change change, JsonNode loss) {
+        return change.action().equals("delete")
+                && (change.subject().startsWith("stream ") || loss.hasNonNull("group"));
     }
 
     private static void refuse(Change change, String problem)

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Plan {
     private final BrokerState state;
+    private final boolean discards;
     private final Set<String> declaredStreams = new HashSet<>();
     private final List<Change> changes = new ArrayList<>();
     private final List<Change> deletions = new ArrayList<>();
@@ -52,7 +53,8 @@ final class Plan {
     /** What the command line allows. */
     record Consent(boolean prune, boolean discard, boolean force) {}
 
-    private Plan(BrokerState state) {
+    private Plan(BrokerState state, boolean discards) {
+        this.discards = discards;
         this.state = state;
         this.catalog = state.catalog();
     }
@@ -60,7 +62,7 @@ final class Plan {
     /** Only reads from the broker. */
     static Plan of(DeclarationFile file, Consent consent, AdminClient broker)
             throws ConfigurationException, AdminClient.Failed {
-        Plan plan = new Plan(BrokerState.read(broker));
+        Plan plan = new Plan(BrokerState.read(broker), consent.discard());
         for (Declaration<StreamDefinition> stream :
                 Objects.requireNonNullElse(
                         file.streams(), List.<Declaration<StreamDefinition>>of())) {
@@ -121,7 +123,7 @@ final class Plan {
                     checkAgain(group, access);
                 }
             }
-            request.send(broker);
+            request.send(broker, discards);
         }
     }
 
@@ -295,8 +297,12 @@ final class Plan {
         losses.add(text);
     }
 
-    void removesByLimits(Change change, String what) {
-        lose("the lower limits of " + change.subject() + " would remove " + what);
+    void givesUp(Change change, String what) {
+        String cause =
+                change.action().equals("delete")
+                        ? "deleting "
+                        : lowering.contains(change) ? "the lower limits of " : "changing ";
+        lose(cause + change.subject() + " would remove " + what);
         changes.replaceAll(
                 each ->
                         each.requests().equals(change.requests())
@@ -307,7 +313,7 @@ final class Plan {
     /** The broker has not tried the requests, so any lower limit may remove unfinished jobs. */
     void goOnUnchecked(@Nullable String reason) {
         warnings.add("the broker has not checked these changes: " + reason);
-        lowering.forEach(each -> removesByLimits(each, "messages that cannot be counted now"));
+        lowering.forEach(each -> givesUp(each, "messages that cannot be counted now"));
     }
 
     List<String> warnings() {

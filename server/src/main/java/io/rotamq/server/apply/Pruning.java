@@ -42,16 +42,14 @@ final class Pruning {
                         "delete", subject, details, List.of(deletion(present, keepsStream)), null));
     }
 
-    private AdminRequest deletion(BrokerState.Group group, boolean keepsStream) {
+    private static AdminRequest deletion(BrokerState.Group group, boolean keepsStream) {
         String share = group.subscription().share();
         String filter = group.subscription().filter().toString();
         if (keepsStream) {
             String path = Plan.path(group.stream()) + "/subscriptions/" + encoded(share);
             return AdminRequest.delete(path, Map.of("filter", filter));
         }
-        String discard = String.valueOf(consent.discard());
-        return AdminRequest.delete(
-                BrokerState.GROUP, Map.of("share", share, "filter", filter, "discard", discard));
+        return AdminRequest.delete(BrokerState.GROUP, Map.of("share", share, "filter", filter));
     }
 
     private static String encoded(String segment) {

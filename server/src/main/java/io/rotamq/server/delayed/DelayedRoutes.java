@@ -8,6 +8,8 @@ import io.rotamq.api.ApiRequest;
 import io.rotamq.api.BlockingCall;
 import io.rotamq.api.Refusals;
 import io.rotamq.api.Route;
+import io.rotamq.api.consent.Consent;
+import io.rotamq.api.consent.Loss;
 import io.rotamq.core.stream.DelayedStore;
 import io.rotamq.core.stream.delay.DelayedId;
 import io.rotamq.core.stream.delay.DelayedReply;
@@ -15,6 +17,7 @@ import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.delay.DelayedRequest.Action;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.topic.TopicFilter;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.time.Duration;
@@ -30,6 +33,8 @@ public final class DelayedRoutes implements ApiModule {
 
     /** A request that takes longer returns a cursor, so that its caller can show progress. */
     private static final Duration SCAN_TIME = Duration.ofSeconds(2);
+
+    private static final Duration COUNT_TIME = Duration.ofSeconds(10);
 
     private final DelayedStore store;
 
@@ -91,11 +96,41 @@ public final class DelayedRoutes implements ApiModule {
                 totals.overdueMillis() / 1_000);
     }
 
-    private Cancelled cancelMatching(ApiRequest request) throws ApiException {
+    private Object cancelMatching(ApiRequest request) throws ApiException, IOException {
         TopicFilter filter = filter(request);
         if (request.flag("all") == (filter != null)) {
             throw ApiException.badRequest("give either filter or all=true");
         }
+        // A request that continues another has been counted.
+        boolean first = cursor(request).equals(DelayedId.FIRST);
+        return Consent.impliedBy(request)
+                .run(
+                        () ->
+                                List.of(
+                                        Loss.of(
+                                                first ? count(filter) : 0,
+                                                true,
+                                                "delayed message",
+                                                "")),
+                        () -> cancel(filter, request));
+    }
+
+    private long count(@Nullable TopicFilter filter) throws ApiException {
+        if (filter == null) {
+            return ask(DelayedRequest.TOTALS).totals().messages();
+        }
+        long began = System.nanoTime();
+        long count = 0;
+        DelayedId from = DelayedId.FIRST;
+        while (from != null && System.nanoTime() - began < COUNT_TIME.toNanos()) {
+            DelayedReply reply = ask(new DelayedRequest(Action.LIST, from, filter, 1_000));
+            count += reply.listed().size();
+            from = reply.next();
+        }
+        return from == null ? count : Loss.UNKNOWN;
+    }
+
+    private Cancelled cancel(@Nullable TopicFilter filter, ApiRequest request) throws ApiException {
         long began = System.nanoTime();
         long cancelled = 0;
         long uncertain = 0;

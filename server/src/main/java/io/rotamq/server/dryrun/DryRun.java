@@ -5,12 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiJson;
 import io.rotamq.api.Refusals;
+import io.rotamq.api.consent.Loss;
+import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.group.GroupChanges;
 import io.rotamq.server.group.GroupDirectory;
 import io.rotamq.server.sharing.NodeSharing;
-import io.rotamq.server.stream.RetentionLoss;
+import io.rotamq.server.stream.CatalogLosses;
 import io.rotamq.server.stream.StreamService;
 import java.io.IOException;
 import java.net.URLDecoder;
@@ -39,7 +41,8 @@ final class DryRun {
     }
 
     /** Throws the refusal that the request would get; otherwise returns what it would remove. */
-    List<RetentionLoss> take(JsonNode request) throws ApiException, IOException {
+    List<Loss> take(JsonNode request) throws ApiException, IOException {
+        Catalog before = streams.streams().catalog();
         String route =
                 request.path("method").asString("") + " " + request.path("path").asString("");
         JsonNode query = request.path("query");
@@ -50,22 +53,21 @@ final class DryRun {
                 case "POST /api/v1/groups" -> groups.create(ApiJson.flat(body, false));
                 case "PATCH /api/v1/group" -> groups.set(group(query), ApiJson.flat(body, true));
                 case "DELETE /api/v1/group" -> groups.discard(group(query));
-                default -> {
-                    return ofStream(route, query, body);
-                }
+                default -> ofStream(route, query, body);
             }
-            return List.of();
+            return CatalogLosses.between(real, before, streams.streams().catalog());
         } catch (StreamException e) {
             throw Refusals.of(e);
         }
     }
 
-    private List<RetentionLoss> ofStream(String route, JsonNode query, JsonNode body)
+    private void ofStream(String route, JsonNode query, JsonNode body)
             throws ApiException, StreamException {
         Matcher parts = OF_STREAM.matcher(route);
         String method = parts.matches() ? parts.group(1) : "";
         if (method.equals("PATCH") && parts.group(3) == null) {
-            return RetentionLoss.of(real, streams.update(parts.group(2), map(body)).definition());
+            streams.update(parts.group(2), map(body));
+            return;
         }
         if (!method.equals("DELETE")) {
             throw ApiException.badRequest(Refusals.named("request", route) + " has no dry run");
@@ -79,7 +81,6 @@ final class DryRun {
                     name,
                     streams.definition(name).subscription(decoded(parts.group(3)), filter).group());
         }
-        return List.of();
     }
 
     private static String decoded(String segment) throws ApiException {

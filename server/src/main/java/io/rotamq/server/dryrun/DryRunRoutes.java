@@ -4,9 +4,9 @@ import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiModule;
 import io.rotamq.api.ApiRequest;
 import io.rotamq.api.Route;
+import io.rotamq.api.consent.Loss;
 import io.rotamq.server.group.GroupDirectory;
 import io.rotamq.server.sharing.NodeSharing;
-import io.rotamq.server.stream.RetentionLoss;
 import io.rotamq.server.stream.StreamService;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ public record DryRunRoutes(GroupDirectory directory, NodeSharing sharing, Stream
     private static final int UNAVAILABLE = 503;
 
     /** A request that would be carried out. */
-    record Accepted(List<RetentionLoss> losses) {}
+    record Accepted(List<Loss> losses) {}
 
     /** The first that would not. */
     record Refused(int status, String error) {}

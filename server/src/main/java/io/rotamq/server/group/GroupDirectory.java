@@ -3,6 +3,7 @@ package io.rotamq.server.group;
 import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiRequest;
 import io.rotamq.api.Refusals;
+import io.rotamq.api.consent.Loss;
 import io.rotamq.api.deadletter.DeadLetterService;
 import io.rotamq.config.parser.Suggestions;
 import io.rotamq.core.Node;
@@ -11,6 +12,7 @@ import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -18,7 +20,9 @@ import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.server.security.acl.Acl;
 import io.rotamq.server.security.acl.WorkerAccess;
 import io.rotamq.server.sharing.Sharing;
+import io.rotamq.server.stream.CatalogLosses;
 import io.rotamq.server.stream.StreamService;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 /** Which groups exist, and of which kind. Every node knows them all. Thread-safe. */
 public final class GroupDirectory {
     private static final int MAX_CANDIDATES = 10;
+    private static final Set<String> MAY_DESTROY = Set.of("keep", "key", "filter", "partitions");
 
     private final Node node;
     private final Sharing sharing;
@@ -58,6 +63,27 @@ public final class GroupDirectory {
     /** The same broker with other definitions, for a dry run. */
     public GroupDirectory with(Sharing rules, StreamService service) {
         return new GroupDirectory(node, rules, service, acl);
+    }
+
+    /** A change, which is made on a copy of the definitions first. */
+    interface Trial {
+        void make(GroupChanges copy) throws ApiException, StreamException, IOException;
+    }
+
+    /** What setting these options would destroy. Most options need no dry run for that. */
+    List<Loss> losses(Map<String, String> options, Trial trial)
+            throws ApiException, StreamException, IOException {
+        boolean harmless =
+                options.keySet().stream().map(Tokens::fold).noneMatch(MAY_DESTROY::contains);
+        return harmless ? List.of() : losses(trial);
+    }
+
+    /** What a change would destroy. Blocks. */
+    List<Loss> losses(Trial trial) throws ApiException, StreamException, IOException {
+        StreamService copy = streams.dryRun();
+        Catalog before = copy.streams().catalog();
+        trial.make(new GroupChanges(with(sharing.dryRun(), copy)));
+        return CatalogLosses.between(streams, before, copy.streams().catalog());
     }
 
     WorkerAccess access() {

@@ -138,6 +138,7 @@ final class GroupReport {
         view.put("strategy", group.strategy())
                 .put("stream", stream == null ? null : stream.name())
                 .put("durable", stream != null)
+                .put("deleted", stream == null && groups.find(group.name()) == null)
                 .put("partitions", stream == null ? null : Integer.valueOf(stream.partitions()))
                 .put("paused", group.paused())
                 .put("in-flight", load.inFlight());

@@ -1,6 +1,5 @@
 package io.rotamq.server.group;
 
-import io.rotamq.api.Answers;
 import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiJson;
 import io.rotamq.api.ApiModule;
@@ -8,6 +7,7 @@ import io.rotamq.api.ApiRequest;
 import io.rotamq.api.NodeQuery;
 import io.rotamq.api.Nodes;
 import io.rotamq.api.Route;
+import io.rotamq.api.consent.Consent;
 import io.rotamq.api.deadletter.DeadLetterRequests;
 import io.rotamq.api.paging.PageCollector;
 import io.rotamq.api.paging.PageRequest;
@@ -25,7 +25,6 @@ import io.rotamq.server.stream.Seeks;
 import io.rotamq.server.stream.StreamViews;
 import io.rotamq.server.stream.conversion.GroupConversion;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +39,6 @@ public final class GroupRoutes implements ApiModule {
     private static final String GROUP = "/api/v1/group";
     private static final String JOBS = GROUP + "/jobs";
     private static final String DEAD_LETTERS = GROUP + "/dead-letters";
-    private static final Duration PURGE_TIMEOUT = Duration.ofSeconds(20);
 
     private final GroupDirectory groups;
     private final WorkerCommand worker;
@@ -50,9 +48,7 @@ public final class GroupRoutes implements ApiModule {
     private final LocalGroups local;
     private final NodeQuery<LocalGroups.Selection, JsonNode> describe;
     private final NodeQuery<Boolean, JsonNode> backlogs;
-    private final NodeQuery<GroupName, Long> purge;
-
-    record Purged(long purged, boolean exact, List<String> unreachable, List<String> warnings) {}
+    private final BacklogPurge purge;
 
     /** Handles a request for one existing group. */
     @FunctionalInterface
@@ -80,7 +76,7 @@ public final class GroupRoutes implements ApiModule {
                         "groups", LocalGroups.Selection.class, JsonNode.class, local::describe);
         this.backlogs =
                 nodes.register("backlogs", Boolean.class, JsonNode.class, _ -> local.backlogs());
-        this.purge = nodes.register("purge", GroupName.class, Long.class, local::purge);
+        this.purge = new BacklogPurge(groups, local, nodes, backlogs);
     }
 
     @Override
@@ -89,13 +85,20 @@ public final class GroupRoutes implements ApiModule {
         return List.of(
                 Route.get("/api/v1/groups", this::list),
                 on("GET", GROUP, this::details),
-                on("PATCH", GROUP, (name, request) -> set(name, request, request.flatBody())),
+                on("PATCH", GROUP, this::update),
                 on("POST", GROUP + "/pause", (name, request) -> pause(name, request, true)),
                 on("POST", GROUP + "/resume", (name, request) -> pause(name, request, false)),
                 on("POST", GROUP + "/seek", this::seek),
                 on("POST", GROUP + "/replay", this::replay),
                 on("POST", GROUP + "/make-durable", this::makeDurable),
-                on("DELETE", GROUP + "/backlog", (name, _) -> purgeAll(name)),
+                on(
+                        "DELETE",
+                        GROUP + "/backlog",
+                        (name, request) ->
+                                purge.run(
+                                        name,
+                                        Consent.impliedBy(request, SteadyClock.SYSTEM),
+                                        purged -> purged)),
                 of("GET", JOBS, jobs::list),
                 of("GET", GROUP + "/job", jobs::show),
                 on(
@@ -103,11 +106,7 @@ public final class GroupRoutes implements ApiModule {
                         JOBS + "/retry",
                         (name, request) ->
                                 withFailing(name, jobs.retry(request, name.subscription()))),
-                on(
-                        "POST",
-                        JOBS + "/skip",
-                        (name, request) ->
-                                withFailing(name, jobs.skip(request, name.subscription()))),
+                on("POST", JOBS + "/skip", this::skip),
                 of("GET", DEAD_LETTERS, letters::list),
                 of("GET", DEAD_LETTERS + "/errors", letters::errors),
                 of("POST", DEAD_LETTERS + "/redrive", letters::redrive),
@@ -145,6 +144,14 @@ public final class GroupRoutes implements ApiModule {
         return moves.readAll(() -> new GroupList(groups, report(), backlogs).page(request));
     }
 
+    private Object skip(GroupName name, ApiRequest request) throws ApiException, IOException {
+        Consent consent = Consent.impliedBy(request, SteadyClock.SYSTEM);
+        SubscriptionFilter group = name.subscription();
+        return consent.run(
+                () -> jobs.toSkip(request, group, consent),
+                () -> withFailing(name, jobs.skip(request, group, consent)));
+    }
+
     /** A read of its own, because skipping the last earlier job ends a change. */
     private Map<String, ?> withFailing(GroupName name, Map<String, ?> decided)
             throws ApiException, IOException {
@@ -172,6 +179,14 @@ public final class GroupRoutes implements ApiModule {
                 .putPOJO("unreachable", report.unreachable());
     }
 
+    private Object update(GroupName name, ApiRequest request) throws ApiException, IOException {
+        Map<String, String> options = request.flatBody();
+        return Consent.of(request)
+                .run(
+                        () -> groups.losses(options, copy -> copy.set(name, options)),
+                        () -> set(name, request, options));
+    }
+
     private ObjectNode set(GroupName name, ApiRequest request, Map<String, String> options)
             throws ApiException, IOException {
         List<String> warnings = changes.set(name, options);
@@ -185,34 +200,49 @@ public final class GroupRoutes implements ApiModule {
         return show(name, request);
     }
 
-    private ObjectNode seek(GroupName name, ApiRequest request)
+    private Object seek(GroupName name, ApiRequest request)
             throws ApiException, StreamException, IOException {
         Map<String, String> body = request.fields("to", "partition", "dry-run");
-        Position to = position("to", body, _ -> true, Position.ALLOWED);
-        SeekRequest seek = SeekRequest.seek(to).withDryRun(Seeks.isDryRun(body));
+        Consent consent = Consent.impliedBy(request, SteadyClock.SYSTEM);
+        Position to =
+                Position.absolute(
+                        position("to", body, _ -> true, Position.ALLOWED), consent.asOf());
+        SeekRequest seek = SeekRequest.seek(to);
         Integer partition = partition(body.get("partition"));
         boolean skipsAll = to.equals(Position.LATEST) && partition == null;
-        if (skipsAll && !seek.dryRun()) {
-            Purged purged = purgeAll(name);
-            ObjectNode view =
-                    moved(
-                            name,
-                            request,
-                            to,
-                            new Seeks.Moved(purged.purged(), 0, purged.exact(), purged.warnings()));
-            return purged.unreachable().isEmpty()
-                    ? view
-                    : view.putPOJO("unreachable", purged.unreachable());
+        if (Seeks.isDryRun(body)) {
+            return moved(
+                    name,
+                    request,
+                    to,
+                    skipsAll ? purge.count(name) : move(name, partition, seek.withDryRun(true)));
         }
-        if (skipsAll && groups.durable(name) == null) {
-            long backlog = show(name, request).at("/waiting/messages").asLong(0);
-            return moved(name, request, to, dropping(backlog));
+        if (skipsAll) {
+            return purge.run(
+                    name,
+                    consent,
+                    purged -> {
+                        ObjectNode view =
+                                moved(
+                                        name,
+                                        request,
+                                        to,
+                                        new Seeks.Moved(
+                                                purged.purged(),
+                                                0,
+                                                purged.exact(),
+                                                purged.warnings()));
+                        return purged.unreachable().isEmpty()
+                                ? view
+                                : view.putPOJO("unreachable", purged.unreachable());
+                    });
         }
-        return moved(name, request, to, move(name, partition, seek));
-    }
-
-    private static Seeks.Moved dropping(long jobs) {
-        return new Seeks.Moved(jobs, 0, true, List.of());
+        return consent.run(
+                () ->
+                        List.of(
+                                move(name, partition, seek.withDryRun(true))
+                                        .loss(name.subscription())),
+                () -> moved(name, request, to, move(name, partition, seek)));
     }
 
     private ObjectNode replay(GroupName name, ApiRequest request)
@@ -222,9 +252,13 @@ public final class GroupRoutes implements ApiModule {
                 position(
                         "since",
                         body,
-                        each -> each instanceof Position.Time || each.equals(Position.EARLIEST),
+                        each ->
+                                each instanceof Position.Time
+                                        || each instanceof Position.Ago
+                                        || each.equals(Position.EARLIEST),
                         "an age such as 2h, a time such as 2026-01-31 08:00 (UTC if it has no"
                                 + " zone), or earliest");
+        since = Position.absolute(since, SteadyClock.SYSTEM.wallMillis());
         SeekRequest replay = SeekRequest.replay(since).withDryRun(Seeks.isDryRun(body));
         return moved(name, request, since, move(name, partition(body.get("partition")), replay));
     }
@@ -252,13 +286,11 @@ public final class GroupRoutes implements ApiModule {
         return view;
     }
 
-    /** An age becomes a time here, so that the answer can name it. */
     private static Position position(
             String field, Map<String, String> body, Predicate<Position> fits, String allowed)
             throws ApiException {
         String text = body.getOrDefault(field, "");
         return Position.parse(text)
-                .map(each -> Position.absolute(each, SteadyClock.SYSTEM.wallMillis()))
                 .filter(fits)
                 .orElseThrow(() -> ApiRequest.invalid(field, text, allowed));
     }
@@ -323,21 +355,5 @@ public final class GroupRoutes implements ApiModule {
             }
         }
         return options.isEmpty() ? show(name, request) : set(name, request, options);
-    }
-
-    /** A durable group may also have a backlog from the time when it was plain. */
-    private Purged purgeAll(GroupName name) throws ApiException, StreamException {
-        Seeks.Moved inStream =
-                groups.durable(name) != null
-                        ? move(name, null, SeekRequest.seek(Position.LATEST))
-                        : dropping(0);
-        Answers<Long> answers = purge.askAll(name, PURGE_TIMEOUT);
-        long queued =
-                answers.byNode().values().stream().mapToLong(count -> Math.max(0, count)).sum();
-        return new Purged(
-                inStream.dropped() + queued,
-                inStream.exact(),
-                answers.unreachable(),
-                inStream.warnings());
     }
 }

@@ -89,16 +89,16 @@ record LocalGroups(GroupDirectory groups, String nodeName) {
     }
 
     /**
-     * Drops as many messages as the backlog holds now, so that it ends under load; -1 if there is
-     * no such group.
+     * Drops the oldest messages, but no more than the backlog holds now, so that it ends under
+     * load; -1 if there is no such group.
      */
-    long purge(GroupName name) throws ApiException {
+    long purge(GroupName name, long most) throws ApiException {
         Group group = groups.find(name);
         if (group == null) {
             return -1;
         }
         ShardAdmin owner = groups.node().admin().shard(group.owner());
-        long limit = group.pending();
+        long limit = Math.min(most, group.pending());
         long purged = 0;
         boolean more = true;
         while (more && purged < limit) {

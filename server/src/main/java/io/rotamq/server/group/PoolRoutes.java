@@ -9,13 +9,11 @@ import io.rotamq.config.settings.StreamOption;
 import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.stream.conversion.ImportProgress;
-import io.rotamq.core.stream.model.StreamException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Creates a durable group in one step, and deletes groups. */
 public final class PoolRoutes implements ApiModule {
@@ -28,25 +26,20 @@ public final class PoolRoutes implements ApiModule {
                     .toArray(String[]::new);
 
     private final GroupDirectory groups;
-    private final Pools pools;
-    private final PlainGroupDeletion plain;
+    private final GroupDeletion deletion;
     private final WorkerCommand worker;
 
-    record Deleted(
-            String deleted, @Nullable String deletedStream, long dropped, List<String> warnings) {}
-
     public PoolRoutes(GroupDirectory groups, Nodes nodes, WorkerCommand worker) {
-        this.plain = new PlainGroupDeletion(groups, nodes);
+        this.deletion = new GroupDeletion(groups, nodes);
         this.worker = worker;
         this.groups = groups;
-        this.pools = new GroupChanges(groups).pools();
     }
 
     @Override
     public List<Route> routes() {
         return List.of(
                 Route.post("/api/v1/groups", this::create),
-                Route.delete("/api/v1/group", this::delete));
+                Route.delete("/api/v1/group", deletion::delete));
     }
 
     @Override
@@ -71,34 +64,5 @@ public final class PoolRoutes implements ApiModule {
             view.put("moving", GroupProblems.describe(progress));
         }
         return view;
-    }
-
-    private Deleted delete(ApiRequest request) throws ApiException, IOException {
-        return new MoveRetry(groups)
-                .write(groups.resolve(request), name -> delete(name, request.flag("discard")));
-    }
-
-    private Deleted delete(GroupName name, boolean discard) throws ApiException, StreamException {
-        GroupDirectory.Durable durable = groups.durable(name);
-        if (durable == null) {
-            PlainGroupDeletion.Use last = plain.delete(name, discard);
-            return new Deleted(
-                    name.toString(),
-                    null,
-                    last.jobs(),
-                    List.of(
-                            "Offline clients that have lost this subscription, and are not told so:"
-                                    + " "
-                                    + last.members()));
-        }
-        Pools.Deletion deletion = pools.delete(name.subscription(), discard);
-        new GroupChanges(groups).forgetOtherNames(durable.subscription());
-        return new Deleted(
-                name.toString(),
-                deletion.stream(),
-                deletion.dropped(),
-                groups.find(name) == null
-                        ? List.of()
-                        : List.of("Its workers stay subscribed, as a plain group"));
     }
 }

@@ -4,11 +4,16 @@ import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiModule;
 import io.rotamq.api.ApiRequest;
 import io.rotamq.api.Route;
+import io.rotamq.api.consent.Consent;
+import io.rotamq.config.lint.RulePatternWarnings;
 import io.rotamq.config.parser.Glob;
 import io.rotamq.config.settings.StreamOptions;
+import io.rotamq.config.sharing.OptionSettings;
+import io.rotamq.config.sharing.SharingRule;
 import io.rotamq.config.sharing.SharingRules;
 import io.rotamq.core.port.GroupSettings;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,15 +28,14 @@ public record SharingRoutes(GroupDirectory groups) implements ApiModule {
 
     @Override
     public List<Route> routes() {
-        RulesHandler rules = new RulesHandler(groups);
         return List.of(
                 Route.get(PATH, request -> show(scope(request), List.of())),
                 Route.patch(PATH, this::update),
                 Route.delete(PATH, this::reset),
-                Route.get(RULES, _ -> rules.show()),
-                Route.put(RULES, request -> rules.set(request, false)),
-                Route.patch(RULES, request -> rules.set(request, true)),
-                Route.delete(RULES, rules::reset));
+                Route.get(RULES, _ -> listRules()),
+                Route.put(RULES, request -> setRule(request, false)),
+                Route.patch(RULES, request -> setRule(request, true)),
+                Route.delete(RULES, this::resetRule));
     }
 
     @Override
@@ -80,7 +84,7 @@ public record SharingRoutes(GroupDirectory groups) implements ApiModule {
         return view;
     }
 
-    private Map<String, Object> update(ApiRequest request) throws ApiException, IOException {
+    private Object update(ApiRequest request) throws ApiException, IOException {
         GroupName group = scope(request);
         Map<String, String> options = request.fields("enabled", "strategy", "initial-pick", "key");
         if (options.isEmpty()) {
@@ -88,9 +92,20 @@ public record SharingRoutes(GroupDirectory groups) implements ApiModule {
                     "nothing to set; allowed: enabled, strategy, initial-pick, key");
         }
         GroupChanges changes = new GroupChanges(groups);
-        return group == null
-                ? show(null, changes.setRule(options, true).warnings())
-                : new MoveRetry(groups).write(group, now -> show(now, changes.set(now, options)));
+        Consent consent = Consent.of(request);
+        if (group == null) {
+            return consent.run(
+                    List::of, () -> show(null, changes.setRule(options, true).warnings()));
+        }
+        return new MoveRetry(groups)
+                .write(
+                        group,
+                        now ->
+                                consent.run(
+                                        () ->
+                                                groups.losses(
+                                                        options, copy -> copy.set(now, options)),
+                                        () -> show(now, changes.set(now, options))));
     }
 
     private Map<String, Object> reset(ApiRequest request) throws ApiException {
@@ -103,5 +118,89 @@ public record SharingRoutes(GroupDirectory groups) implements ApiModule {
                         group != null && groups.durable(group) != null
                                 ? List.of(group)
                                 : List.of()));
+    }
+
+    private Map<String, Object> listRules() {
+        SharingRules rules = groups.sharing().rules();
+        List<Map<String, Object>> all = new ArrayList<>();
+        rules.runtime().forEach(rule -> all.add(view("running", rule)));
+        rules.file().forEach(rule -> all.add(view("file", rule)));
+        Map<String, Object> defaults = new LinkedHashMap<>();
+        defaults.put("rule", rules.defaults().rule());
+
+        defaults.putAll(SharingRules.describe(rules.defaults()));
+        defaults.put("enabled", rules.enabledByDefault());
+        List<String> automatic = OptionSettings.automatic(rules.defaults().options());
+        return Map.of("rules", all, "default", defaults, "automatic", automatic);
+    }
+
+    private static Map<String, Object> view(String origin, SharingRule rule) {
+        Map<String, Object> view = new LinkedHashMap<>();
+        view.put("share", rule.share().pattern());
+        view.put("filter", rule.filter().pattern());
+        view.put("origin", origin);
+        view.put("name", rule.name());
+        view.putAll(rule.explicitOptions());
+        return view;
+    }
+
+    private Object setRule(ApiRequest request, boolean merged) throws ApiException, IOException {
+        Map<String, String> texts = request.flatBody();
+        return Consent.of(request)
+                .run(
+                        () ->
+                                new MoveRetry(groups)
+                                        .readAll(
+                                                () ->
+                                                        groups.losses(
+                                                                texts,
+                                                                copy ->
+                                                                        copy.setRule(
+                                                                                texts, merged))),
+                        () -> view(new GroupChanges(groups).setRule(texts, merged)));
+    }
+
+    private static Map<String, Object> view(GroupChanges.Outcome outcome) {
+        SharingRule rule = outcome.rule();
+        List<String> warnings =
+                new ArrayList<>(RulePatternWarnings.warnings(rule.share(), rule.filter()));
+        warnings.addAll(outcome.warnings());
+        return answer(rule.share(), rule.filter(), outcome.groups(), warnings);
+    }
+
+    private Map<String, Object> resetRule(ApiRequest request) throws ApiException {
+        Glob share = pattern(request, "share");
+        Glob filter = pattern(request, "filter");
+        List<String> warnings =
+                new GroupChanges(groups)
+                        .resetRule(share, filter)
+                        .orElseThrow(
+                                () ->
+                                        ApiException.notFound(
+                                                "no rule was set while running for share \"%s\" and filter \"%s\""
+                                                        .formatted(
+                                                                share.pattern(),
+                                                                filter.pattern())));
+        return answer(
+                share,
+                filter,
+                GroupChanges.matching(share, filter, groups.active()).size(),
+                warnings);
+    }
+
+    private static Glob pattern(ApiRequest request, String name) {
+        return request.query(name).map(Glob::new).orElse(Glob.ANY);
+    }
+
+    private static Map<String, Object> answer(
+            Glob share, Glob filter, int matching, List<String> warnings) {
+        Map<String, Object> body = new LinkedHashMap<>();
+        body.put("share", share.pattern());
+        body.put("filter", filter.pattern());
+        body.put("groups", matching);
+        if (!warnings.isEmpty()) {
+            body.put("warnings", warnings);
+        }
+        return body;
     }
 }

@@ -9,7 +9,6 @@ import io.rotamq.core.stream.jobs.JobReply;
 import io.rotamq.core.stream.jobs.JobRequest.Action;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.formats.text.Tokens;
-import io.rotamq.server.clock.SteadyClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -65,12 +64,12 @@ final class JobDecision {
     }
 
     /**
-     * Takes only the jobs that were failing at the first request. In an outage, the job behind a
-     * skipped one fails at once, and must not be skipped with it.
+     * Takes only the jobs that were failing by the time that the first request gives. In an outage,
+     * the job behind a skipped one fails at once, and must not be skipped with it.
      */
-    Outcome all(@Nullable String key, @Nullable String cursor) throws StreamException {
-        Matcher at =
-                CURSOR.matcher(cursor == null ? SteadyClock.SYSTEM.wallMillis() + ".0.0" : cursor);
+    Outcome all(@Nullable String key, long failingBy, @Nullable String cursor)
+            throws StreamException {
+        Matcher at = CURSOR.matcher(cursor == null ? failingBy + ".0.0" : cursor);
         if (!at.matches()) {
             throw StreamException.invalid(
                     "cursor: \"%s\" is not the next-cursor of an earlier request"
@@ -114,6 +113,20 @@ final class JobDecision {
                 : new StreamException(
                         StreamException.Kind.UNAVAILABLE,
                         "%s; jobs %s before that: %d".formatted(fault.getMessage(), verb, count));
+    }
+
+    /** The jobs that {@link #all} would take. */
+    long count(@Nullable String key, long failingBy) throws StreamException {
+        JobFilter failing = new JobFilter(State.FAILING, key, List.of());
+        long found = 0;
+        for (int partition : jobs.partitions(key)) {
+            for (long from = 0; from >= 0; ) {
+                JobReply page = jobs.list(partition, failing, from, BATCH);
+                found += page.jobs().stream().filter(job -> failedBy(job, failingBy)).count();
+                from = page.next();
+            }
+        }
+        return found;
     }
 
     private static boolean failedBy(JobSnapshot job, long time) {

@@ -3,6 +3,8 @@ package io.rotamq.server.jobs;
 import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiRequest;
 import io.rotamq.api.Selections;
+import io.rotamq.api.consent.Consent;
+import io.rotamq.api.consent.Loss;
 import io.rotamq.api.paging.MergedList;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.dispatch.JobSnapshot;
@@ -14,6 +16,7 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.stream.LaterJobs;
 import io.rotamq.server.stream.StreamService;
 import java.io.IOException;
@@ -85,12 +88,29 @@ public record JobRequests(Streams streams, StreamService service) {
 
     public Map<String, ?> retry(ApiRequest request, SubscriptionFilter group)
             throws StreamException, ApiException, IOException {
-        return decide(Action.RETRY, "retried", request, group);
+        return decide(Action.RETRY, request, group, SteadyClock.SYSTEM.wallMillis());
     }
 
-    public Map<String, ?> skip(ApiRequest request, SubscriptionFilter group)
+    /** Of all jobs, it takes those that were failing when they were counted. */
+    public Map<String, ?> skip(ApiRequest request, SubscriptionFilter group, Consent consent)
             throws StreamException, ApiException, IOException {
-        return decide(Action.SKIP, "skipped", request, group);
+        return decide(Action.SKIP, request, group, consent.asOf() - 1);
+    }
+
+    /** Counts what {@link #skip} would take. A request that continues another has been counted. */
+    public List<Loss> toSkip(ApiRequest request, SubscriptionFilter group, Consent consent)
+            throws StreamException, ApiException, IOException {
+        JsonNode body = Selections.body(request);
+        List<String> ids = Selections.ids(body, "jobs", "key", "cursor");
+        if (Selections.text(body, "cursor") != null) {
+            return List.of();
+        }
+        long count =
+                ids != null
+                        ? ids.size()
+                        : new JobDecision(loadedJobs(group), Action.SKIP)
+                                .count(Selections.text(body, "key"), consent.asOf() - 1);
+        return List.of(Loss.ofJobs(group, count, true, "failing job"));
     }
 
     public long failing(SubscriptionFilter group) throws StreamException {
@@ -109,8 +129,9 @@ public record JobRequests(Streams streams, StreamService service) {
     }
 
     private Map<String, ?> decide(
-            Action action, String verb, ApiRequest request, SubscriptionFilter group)
+            Action action, ApiRequest request, SubscriptionFilter group, long failingBy)
             throws StreamException, ApiException, IOException {
+        String verb = action == Action.SKIP ? "skipped" : "retried";
         JsonNode body = Selections.body(request);
         List<String> ids = Selections.ids(body, "jobs", "key", "cursor");
         GroupJobs jobs = loadedJobs(group);
@@ -120,7 +141,9 @@ public record JobRequests(Streams streams, StreamService service) {
             outcome =
                     ids == null
                             ? decision.all(
-                                    Selections.text(body, "key"), Selections.text(body, "cursor"))
+                                    Selections.text(body, "key"),
+                                    failingBy,
+                                    Selections.text(body, "cursor"))
                             : decision.named(ids);
         } catch (StreamException e) {
             throw decision.interrupted(e, verb);

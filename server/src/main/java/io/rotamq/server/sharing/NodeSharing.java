@@ -182,10 +182,19 @@ public final class NodeSharing implements Sharing {
                 rule.explicitOptions());
     }
 
-    /** A copy of the rules whose changes are checked like any other, and go no further. */
+    @Override
     public Sharing dryRun() {
+        return copyOf(rules);
+    }
+
+    private Sharing copyOf(SharingRules original) {
         return new Sharing() {
-            private SharingRules copy = rules;
+            private SharingRules copy = original;
+
+            @Override
+            public Sharing dryRun() {
+                return copyOf(copy);
+            }
 
             @Override
             public SharingRules rules() {

@@ -7,6 +7,8 @@ import io.rotamq.config.sharing.SharingRules;
 
 /** The rules of share groups, for the admin API. Thread-safe. */
 public interface Sharing {
+    /** A copy of the rules whose changes are checked like any other, and go no further. */
+    Sharing dryRun();
 
     /** The rules in force. */
     SharingRules rules();

@@ -45,6 +45,7 @@ final class KeyPurge {
     private final String key;
     private final List<Place> places = new ArrayList<>();
     private final boolean dryRun;
+    private final @Nullable Position until;
     private final Map<String, Long> jobsByGroup = new TreeMap<>();
     private boolean found;
     private int current;
@@ -80,8 +81,18 @@ final class KeyPurge {
 
     private record Place(StreamDefinition stream, int partition, boolean hasLetters) {}
 
-    /** Takes the key as it is stored. */
-    KeyPurge(Streams streams, PurgeScope scope, String key, boolean dryRun) {
+    /**
+     * Takes the key as it is stored.
+     *
+     * @param until what is stored from then on stays; null for now
+     */
+    KeyPurge(
+            Streams streams,
+            PurgeScope scope,
+            String key,
+            boolean dryRun,
+            @Nullable Position until) {
+        this.until = until;
         this.streams = streams;
         this.scope = scope;
         this.key = key;
@@ -133,11 +144,13 @@ final class KeyPurge {
 
     private PurgeReply purge(Place place) throws StreamException {
         StreamDefinition stream = place.stream();
-        PurgeRequest request =
-                place.hasLetters()
-                        ? new PurgeRequest(key, scope.origins(), from, end, scope.rule, dryRun)
-                        : new PurgeRequest(key, List.of(), from, end, scope.ruleIn(stream), dryRun);
         try {
+            long to = end == Long.MAX_VALUE ? firstSpared(place) : end;
+            PurgeRequest request =
+                    place.hasLetters()
+                            ? new PurgeRequest(key, scope.origins(), from, to, scope.rule, dryRun)
+                            : new PurgeRequest(
+                                    key, List.of(), from, to, scope.ruleIn(stream), dryRun);
             return BlockingCall.of(
                     then -> streams.purge(stream.name(), place.partition(), request, then));
         } catch (StreamException e) {
@@ -147,6 +160,19 @@ final class KeyPurge {
             // Purging the last earlier job ends a change, which deletes the old stream.
             return new PurgeReply(0, 0, 0, 0, Map.of());
         }
+    }
+
+    private long firstSpared(Place place) throws StreamException {
+        Position since = until;
+        if (since == null) {
+            return Long.MAX_VALUE;
+        }
+        List<StreamRecord> first =
+                BlockingCall.of(
+                        then ->
+                                streams.read(
+                                        place.stream().name(), place.partition(), since, 1, then));
+        return first.isEmpty() ? Long.MAX_VALUE : first.getFirst().offset();
     }
 
     /** The later jobs of a changing group have no subscription yet that would count them. */

@@ -1,5 +1,6 @@
 package io.rotamq.server.stream;
 
+import io.rotamq.api.consent.Loss;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
@@ -21,9 +22,10 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the unfinished jobs that lower limits would remove from a stream. As in retention itself,
- * finished messages go first. The rest of an excess is spread over the partitions by their sizes,
- * whereas retention goes by age, so only the total is then exact. Blocks.
+ * Counts what lower limits, or a shorter time to keep finished jobs, would remove from a stream. As
+ * in retention itself, finished messages go first. The rest of an excess is spread over the
+ * partitions by their sizes, whereas retention goes by age, so only the total is then exact.
+ * Blocks.
  */
 final class LoweredLimits {
     private static final String JOB = "unfinished job";
@@ -45,21 +47,85 @@ final class LoweredLimits {
         this.ends = new long[cuts.length];
     }
 
-    static List<RetentionLoss> losses(StreamService streams, StreamDefinition next)
+    /** Takes the stream as it is, and as a dry run has it before and after one request. */
+    static List<Loss> losses(
+            StreamService streams,
+            StreamDefinition present,
+            StreamDefinition old,
+            StreamDefinition next)
             throws StreamException {
-        StreamDefinition present = streams.streams().catalog().find(next.name()).orElse(null);
-        Retention limits = present == null ? null : next.retention().below(present.retention());
-        if (present == null || limits == null || limits.equals(Retention.FOREVER)) {
-            return List.of();
+        Retention limits = next.retention().below(old.retention());
+        List<Loss> losses = new ArrayList<>();
+        if (!limits.equals(Retention.FOREVER)) {
+            losses.addAll(ofNeeded(streams, present, limits));
         }
-        List<RetentionLoss> losses = new ArrayList<>();
+        long age = finishedAge(next) < finishedAge(old) ? finishedAge(next) : Long.MAX_VALUE;
+        if (!present.subscriptions().isEmpty()
+                && finishedAge(present) > 0
+                && (age < Long.MAX_VALUE || limits.limitsSize())) {
+            long count =
+                    new LoweredLimits(streams, streams.status(present.name()), limits)
+                            .finished(age);
+            losses.add(
+                    Loss.of(
+                            count,
+                            !limits.limitsSize() || present.partitions() == 1,
+                            "finished job",
+                            " in stream " + present.name()));
+        }
+        return losses;
+    }
+
+    /** The age up to which a stream keeps finished jobs. */
+    static long finishedAge(StreamDefinition stream) {
+        Retention retention = stream.retention();
+        // Without a group, nothing is ever acknowledged.
+        boolean removes = retention.untilAcknowledged() && !stream.subscriptions().isEmpty();
+        return Math.min(
+                removes ? stream.keep() : Long.MAX_VALUE,
+                retention.maxAge() == 0 ? Long.MAX_VALUE : retention.maxAge());
+    }
+
+    /** The finished jobs that are older than the age, or beyond the limits of size. */
+    private long finished(long age) {
+        if (!isAvailable()) {
+            return Loss.UNKNOWN;
+        }
+        try {
+            long all = 0;
+            long tooOld = 0;
+            for (PartitionStatus each : status.partitions()) {
+                long end = Math.min(firstNeeded(each), firstYoungerThan(age, each));
+                all += firstNeeded(each) - each.start();
+                tooOld += Math.max(0, end - each.start());
+                cuts[each.partition()] = each.start();
+                ends[each.partition()] = each.end();
+            }
+            cutSize();
+            return Math.max(tooOld, Math.min(all, beforeCuts()));
+        } catch (StreamException unavailable) {
+            return Loss.UNKNOWN;
+        }
+    }
+
+    private long beforeCuts() {
+        return status.partitions().stream()
+                .mapToLong(each -> cuts[each.partition()] - each.start())
+                .sum();
+    }
+
+    private static List<Loss> ofNeeded(
+            StreamService streams, StreamDefinition present, Retention limits)
+            throws StreamException {
+        List<Loss> losses = new ArrayList<>();
         if (present.key().equals(DefaultDeadLetters.KEY) && present.subscriptions().isEmpty()) {
             losses.add(ofAllMessages(streams, present.name(), limits, null, "dead letter"));
         } else if (!present.subscriptions().isEmpty()) {
             losses.addAll(
-                    new LoweredLimits(streams, streams.status(next.name()), limits).ofGroups());
-        } else if (present.retention().untilAcknowledged()) {
-            losses.add(ofAllMessages(streams, present.name(), limits, null, JOB));
+                    new LoweredLimits(streams, streams.status(present.name()), limits).ofGroups());
+        } else {
+            String noun = present.retention().untilAcknowledged() ? JOB : "message";
+            losses.add(ofAllMessages(streams, present.name(), limits, null, noun));
         }
         for (SubscriptionDefinition group : present.subscriptions()) {
             // A stream of its later jobs gets these limits when the group moves there.
@@ -69,11 +135,10 @@ final class LoweredLimits {
                                 streams, change.stream(), limits, group.group(), "later job"));
             }
         }
-        losses.removeIf(each -> each.count() == 0);
         return losses;
     }
 
-    private static RetentionLoss ofAllMessages(
+    private static Loss ofAllMessages(
             StreamService streams,
             String name,
             Retention limits,
@@ -81,13 +146,7 @@ final class LoweredLimits {
             String noun)
             throws StreamException {
         LoweredLimits stream = new LoweredLimits(streams, streams.status(name), limits);
-        long count = -1;
-        if (stream.cut()) {
-            count =
-                    stream.status.partitions().stream()
-                            .mapToLong(each -> stream.cuts[each.partition()] - each.start())
-                            .sum();
-        }
+        long count = stream.cut() ? stream.beforeCuts() : Loss.UNKNOWN;
         // The log also has the dead letters that were redriven or discarded.
         boolean exact =
                 !stream.status.definition().key().equals(DefaultDeadLetters.KEY)
@@ -95,21 +154,20 @@ final class LoweredLimits {
         return loss(group, count, exact, noun);
     }
 
-    private static RetentionLoss loss(
+    private static Loss loss(
             @Nullable SubscriptionFilter group, long count, boolean exact, String noun) {
         return group == null
-                ? RetentionLoss.of(null, count, exact, noun, "")
-                : RetentionLoss.of(
-                        group.toString(), count, exact, noun, " of group " + group.shareName());
+                ? Loss.of(count, exact, noun, "")
+                : Loss.ofJobs(group, count, exact, noun);
     }
 
-    private List<RetentionLoss> ofGroups() throws StreamException {
+    private List<Loss> ofGroups() throws StreamException {
         boolean counted = cut();
         boolean exactCuts =
                 cuts.length == 1
                         || !limits.limitsSize()
                         || (limits.maxBytes() == 0 && status.subscriptions().size() == 1);
-        List<RetentionLoss> losses = new ArrayList<>();
+        List<Loss> losses = new ArrayList<>();
         for (SubscriptionStatus each : status.subscriptions()) {
             SubscriptionFilter group = each.definition().group();
             boolean readsAll =
@@ -149,28 +207,37 @@ final class LoweredLimits {
                 .dropped();
     }
 
+    private boolean isAvailable() {
+        return status.partitions().size() == cuts.length
+                && status.subscriptions().stream()
+                        .allMatch(each -> each.partitions().size() == cuts.length);
+    }
+
     /** Finds where each partition would begin; false if one is not available. */
     private boolean cut() {
-        if (status.partitions().size() < cuts.length
-                || status.subscriptions().stream()
-                        .anyMatch(each -> each.partitions().size() < cuts.length)) {
+        if (!isAvailable()) {
             return false;
         }
         try {
+            long age = limits.maxAge() == 0 ? Long.MAX_VALUE : limits.maxAge();
             for (PartitionStatus each : status.partitions()) {
                 ends[each.partition()] = each.end();
-                cuts[each.partition()] = Math.max(firstNeeded(each), firstYoungEnough(each));
+                cuts[each.partition()] = Math.max(firstNeeded(each), firstYoungerThan(age, each));
             }
-            long[] byCount = cutsFor(limits.maxMessages(), cuts, ends);
-            if (limits.maxBytes() > 0) {
-                cutBytes();
-            }
-            for (int i = 0; i < cuts.length; i++) {
-                cuts[i] = Math.max(cuts[i], byCount[i]);
-            }
+            cutSize();
             return true;
         } catch (StreamException unavailable) {
             return false;
+        }
+    }
+
+    private void cutSize() throws StreamException {
+        long[] byCount = cutsFor(limits.maxMessages(), cuts, ends);
+        if (limits.maxBytes() > 0) {
+            cutBytes();
+        }
+        for (int i = 0; i < cuts.length; i++) {
+            cuts[i] = Math.max(cuts[i], byCount[i]);
         }
     }
 
@@ -185,11 +252,11 @@ final class LoweredLimits {
         return Math.clamp(first, partition.start(), partition.end());
     }
 
-    private long firstYoungEnough(PartitionStatus partition) throws StreamException {
-        if (limits.maxAge() == 0) {
-            return 0;
+    private long firstYoungerThan(long age, PartitionStatus partition) throws StreamException {
+        if (age == 0 || age == Long.MAX_VALUE) {
+            return age == 0 ? partition.end() : 0;
         }
-        return first(partition.partition(), new Position.Ago(limits.maxAge()))
+        return first(partition.partition(), new Position.Ago(age))
                 .map(record -> Math.min(record.offset(), partition.end()))
                 .orElse(partition.end());
     }

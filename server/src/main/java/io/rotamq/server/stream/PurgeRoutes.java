@@ -7,14 +7,18 @@ import io.rotamq.api.NodeQuery;
 import io.rotamq.api.Nodes;
 import io.rotamq.api.Refusals;
 import io.rotamq.api.Route;
+import io.rotamq.api.consent.Consent;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.trace.Tracer;
+import io.rotamq.server.clock.SteadyClock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code /api/v1/streams/NAME/purge}: removes one key's messages, also from every node's traces.
@@ -50,13 +54,20 @@ public final class PurgeRoutes implements ApiModule {
             request.requireJson();
         }
         try {
-            return step(request.path("stream"), request.fields("key", "cursor", "dry-run"));
+            Consent consent = Consent.impliedBy(request, SteadyClock.SYSTEM);
+            Map<String, String> body = request.fields("key", "cursor", "dry-run");
+            if (!consent.isCounted() && consent.limit() == 0 && !Seeks.isDryRun(body)) {
+                throw ApiException.badRequest(
+                        "discard: counting a key takes several requests; use dry-run, and then its"
+                            + " confirm");
+            }
+            return step(request.path("stream"), body, consent);
         } catch (StreamException e) {
             throw Refusals.of(e);
         }
     }
 
-    private Object step(String name, Map<String, String> body)
+    private Object step(String name, Map<String, String> body, Consent consent)
             throws StreamException, ApiException {
         if (body.getOrDefault("key", "").isEmpty()) {
             throw StreamException.invalid("key: name the key whose messages are to be purged");
@@ -67,7 +78,9 @@ public final class PurgeRoutes implements ApiModule {
         PurgeScope former = PurgeScope.ofDeleted(catalog, name).orElse(null);
         PurgeScope scope =
                 former == null ? PurgeScope.of(catalog, service.definition(name)) : former;
-        KeyPurge.Step step = new KeyPurge(streams, scope, key, dryRun).run(body.get("cursor"));
+        Position until = consent.isCounted() ? new Position.Time(consent.asOf()) : null;
+        KeyPurge.Step step =
+                new KeyPurge(streams, scope, key, dryRun, until).run(body.get("cursor"));
         List<String> warnings = new ArrayList<>(step.warnings());
         if (!dryRun && step.cursor() == null) {
             for (String node : traces.askAll(scope.traced(key)).unreachable()) {
@@ -76,6 +89,10 @@ public final class PurgeRoutes implements ApiModule {
                                 .formatted(node));
             }
         }
-        return step.view(warnings);
+        Map<String, @Nullable Object> view = step.view(warnings);
+        if (dryRun) {
+            view.put("confirm", consent.confirmation());
+        }
+        return view;
     }
 }

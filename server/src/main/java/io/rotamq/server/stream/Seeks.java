@@ -1,6 +1,7 @@
 package io.rotamq.server.stream;
 
 import io.rotamq.api.BlockingCall;
+import io.rotamq.api.consent.Loss;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -27,6 +28,10 @@ public record Seeks(Streams streams, StreamService service) {
      * @param exact false if the counts may include messages that are not the group's
      */
     public record Moved(long dropped, long replayed, boolean exact, List<String> warnings) {
+        public Loss loss(SubscriptionFilter group) {
+            return Loss.ofJobs(group, dropped, exact, "unfinished job");
+        }
+
         /** The fields that an answer gains. */
         public Map<String, Object> fields() {
             Map<String, Object> counts = new LinkedHashMap<>();

@@ -6,12 +6,15 @@ import io.rotamq.api.ApiModule;
 import io.rotamq.api.ApiRequest;
 import io.rotamq.api.Refusals;
 import io.rotamq.api.Route;
+import io.rotamq.api.consent.Consent;
+import io.rotamq.api.consent.Loss;
 import io.rotamq.api.deadletter.DeadLetterService;
 import io.rotamq.api.paging.OptionalPaging;
 import io.rotamq.config.lint.DeadLetterProblems;
 import io.rotamq.config.lint.Problem;
 import io.rotamq.config.settings.StreamOption;
 import io.rotamq.config.settings.StreamOptionViews;
+import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -27,7 +30,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /api/v1/streams}: streams, their messages and their durable subscriptions. */
@@ -47,7 +49,12 @@ public final class StreamRoutes implements ApiModule {
     private final List<Route> routes = new ArrayList<>();
 
     private interface Action {
-        Map<String, ?> answer(ApiRequest request) throws StreamException, ApiException, IOException;
+        Object answer(ApiRequest request) throws StreamException, ApiException, IOException;
+    }
+
+    /** A change, which is made on a copy of the definitions first. */
+    private interface Trial {
+        void make(StreamService copy) throws StreamException;
     }
 
     public StreamRoutes(StreamService streams) {
@@ -168,41 +175,63 @@ public final class StreamRoutes implements ApiModule {
                 each -> view(name(request), each, letters));
     }
 
-    /** Lower limits are not refused, since released clients count on that. */
-    private Map<String, ?> update(ApiRequest request)
-            throws StreamException, ApiException, IOException {
+    private Object update(ApiRequest request) throws StreamException, ApiException, IOException {
         Map<?, ?> options = new LinkedHashMap<>(body(request));
         Object flag = options.remove("dry-run");
-        boolean dryRun = flag != null && Seeks.isDryRun(Map.of("dry-run", flag.toString()));
-        if (dryRun) {
-            request.auditAs("dry run");
-        }
         String name = name(request);
-        StreamDefinition next = streams.dryRun().update(name, options).definition();
-        List<RetentionLoss> losses = RetentionLoss.of(streams, next);
-        Map<String, Object> view =
-                view(dryRun ? streams.status(name) : streams.update(name, options));
+        List<Loss> losses = losses(copy -> copy.update(name, options));
+        if (flag != null && Seeks.isDryRun(Map.of("dry-run", flag.toString()))) {
+            request.auditAs("dry run");
+            return view(streams.status(name), losses, "would give up");
+        }
+        return Consent.of(request)
+                .run(() -> losses, () -> view(streams.update(name, options), losses, "give up"));
+    }
+
+    private Map<String, Object> view(StreamStatus stream, List<Loss> losses, String verb) {
+        Map<String, Object> view = view(stream);
         if (!losses.isEmpty()) {
-            String lost =
-                    losses.stream().map(RetentionLoss::text).collect(Collectors.joining(", and "));
             view.put("losses", losses);
             view.put(
                     "warnings",
                     List.of(
                             "The lower limits of stream %s %s %s"
-                                    .formatted(name, dryRun ? "would give up" : "give up", lost)));
+                                    .formatted(
+                                            stream.definition().name(),
+                                            verb,
+                                            Loss.describe(losses))));
         }
         return view;
     }
 
-    private Map<String, ?> delete(ApiRequest request) throws StreamException {
-        return Map.of("deleted", name(request), "dropped", streams.delete(name(request)));
+    private Object delete(ApiRequest request) throws ApiException, IOException {
+        String name = name(request);
+        return Consent.of(request)
+                .run(
+                        () -> losses(copy -> copy.delete(name)),
+                        () -> Map.of("deleted", name, "dropped", streams.delete(name)));
     }
 
-    private Map<String, ?> unsubscribe(ApiRequest request) throws StreamException {
+    private Object unsubscribe(ApiRequest request)
+            throws StreamException, ApiException, IOException {
+        String name = name(request);
         SubscriptionFilter group = group(request);
-        return Map.of(
-                "deleted", group.toString(), "dropped", streams.unsubscribe(name(request), group));
+        return Consent.of(request)
+                .run(
+                        () -> losses(copy -> copy.unsubscribe(name, group)),
+                        () ->
+                                Map.of(
+                                        "deleted",
+                                        group.toString(),
+                                        "dropped",
+                                        streams.unsubscribe(name, group)));
+    }
+
+    private List<Loss> losses(Trial trial) throws StreamException {
+        StreamService copy = streams.dryRun();
+        Catalog before = copy.streams().catalog();
+        trial.make(copy);
+        return CatalogLosses.between(streams, before, copy.streams().catalog());
     }
 
     private Map<String, ?> read(ApiRequest request) throws StreamException {

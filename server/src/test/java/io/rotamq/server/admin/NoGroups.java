@@ -19,6 +19,11 @@ public final class NoGroups implements Sharing {
     }
 
     @Override
+    public Sharing dryRun() {
+        return this;
+    }
+
+    @Override
     public boolean reset(Glob share, Glob filter) {
         return false;
     }

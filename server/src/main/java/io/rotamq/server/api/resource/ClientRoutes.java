@@ -11,6 +11,8 @@ import io.rotamq.api.NodeQuery;
 import io.rotamq.api.Nodes;
 import io.rotamq.api.Refusals;
 import io.rotamq.api.Route;
+import io.rotamq.api.consent.Consent;
+import io.rotamq.api.consent.Loss;
 import io.rotamq.api.paging.Page;
 import io.rotamq.api.paging.PageCollector;
 import io.rotamq.api.paging.PageRequest;
@@ -23,6 +25,7 @@ import io.rotamq.core.client.Refusal;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Identity;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -98,7 +101,7 @@ public final class ClientRoutes implements ApiModule {
                 Route.get("/api/v1/clients", this::list),
                 Route.get("/api/v1/refusals", this::refusals),
                 Route.get(CLIENT, request -> show(request.required("id"))),
-                Route.delete(CLIENT, request -> change(delete, request.required("id"))),
+                Route.delete(CLIENT, this::deleteSession),
                 Route.post(
                         CLIENT + "/disconnect",
                         request -> change(disconnect, request.required("id"))));
@@ -107,6 +110,17 @@ public final class ClientRoutes implements ApiModule {
     @Override
     public String openApi() {
         return "/openapi/clients.yaml";
+    }
+
+    private Object deleteSession(ApiRequest request) throws ApiException, IOException {
+        String id = request.required("id");
+        return Consent.impliedBy(request).run(() -> undelivered(id), () -> change(delete, id));
+    }
+
+    private List<Loss> undelivered(String id) throws ApiException {
+        ObjectNode session = show(id);
+        long count = session.path("queued").asLong(0) + session.path("in-flight").asLong(0);
+        return List.of(Loss.of(count, true, "undelivered message", ""));
     }
 
     private ShardAdmin shardOf(String clientId) {

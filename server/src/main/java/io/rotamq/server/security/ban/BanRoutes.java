@@ -4,6 +4,7 @@ import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiJson;
 import io.rotamq.api.ApiModule;
 import io.rotamq.api.ApiRequest;
+import io.rotamq.api.Refusals;
 import io.rotamq.api.Route;
 import io.rotamq.config.parser.NumericTypes;
 import io.rotamq.config.parser.ValueType;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Lists, adds and lifts bans. */
@@ -71,6 +73,7 @@ public final class BanRoutes implements ApiModule {
         }
         long until = until(fields.getOrDefault("duration", ""));
         store.synchronize();
+        refuseIfShorter(bans.find(Ban.key(kind, value)), until);
         if (bans.all().stream()
                         .filter(
                                 ban ->
@@ -82,6 +85,18 @@ public final class BanRoutes implements ApiModule {
         }
         Ban ban = new Ban(kind, value, reason, changeTime(kind, value), until);
         return view(ban).putPOJO("unreachable", change(ban, request));
+    }
+
+    private static void refuseIfShorter(@Nullable Ban present, long until) throws ApiException {
+        if (present != null && Bans.isInForce(present) && until < present.until()) {
+            throw ApiException.conflict(
+                    "%s is banned for longer already, %s; to shorten that, lift the ban first with rotamq clients unban"
+                            .formatted(
+                                    Refusals.named("the " + present.kind(), present.value()),
+                                    present.until() == Ban.FOREVER
+                                            ? "until it is lifted"
+                                            : "until " + Instant.ofEpochMilli(present.until())));
+        }
     }
 
     private ObjectNode lift(ApiRequest request) throws ApiException {
@@ -138,7 +153,8 @@ public final class BanRoutes implements ApiModule {
                     : SteadyClock.SYSTEM.wallMillis()
                             + DURATION.parse(duration, Path.of("")).toMillis();
         } catch (ValueType.InvalidValue e) {
-            throw ApiRequest.invalid("duration", duration, DURATION.allowed());
+            throw ApiException.badRequest(
+                    "duration: " + e.getMessage() + "; allowed: " + DURATION.allowed());
         }
     }
 

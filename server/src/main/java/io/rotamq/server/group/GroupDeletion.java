@@ -2,23 +2,30 @@ package io.rotamq.server.group;
 
 import io.rotamq.api.Answers;
 import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiRequest;
 import io.rotamq.api.Futures;
 import io.rotamq.api.NodeQuery;
 import io.rotamq.api.Nodes;
 import io.rotamq.api.Refusals;
+import io.rotamq.api.consent.Consent;
+import io.rotamq.api.consent.Loss;
 import io.rotamq.core.admin.NodeAdmin;
 import io.rotamq.core.admin.Outcome;
 import io.rotamq.core.share.GroupSnapshot;
+import io.rotamq.core.stream.model.StreamException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes a plain group whose members are all offline, by ending their subscriptions on every node.
- * Sessions that hold anything else stay.
+ * Deletes a group of either kind. A plain one, whose members must all be offline, goes by ending
+ * their subscriptions on every node. Sessions that hold anything else stay.
  */
-final class PlainGroupDeletion {
+final class GroupDeletion {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
+    private final GroupDirectory groups;
     private final LocalGroups local;
     private final NodeQuery<GroupName, Use> use;
     private final NodeQuery<GroupName, Long> end;
@@ -26,14 +33,50 @@ final class PlainGroupDeletion {
     /** One node's part of a group. */
     record Use(long members, long connected, long jobs) {}
 
-    PlainGroupDeletion(GroupDirectory groups, Nodes nodes) {
+    record Deleted(
+            String deleted, @Nullable String deletedStream, long dropped, List<String> warnings) {}
+
+    GroupDeletion(GroupDirectory groups, Nodes nodes) {
+        this.groups = groups;
         this.local = new LocalGroups(groups, nodes.local());
         this.use = nodes.register("group-use", GroupName.class, Use.class, this::localUse);
         this.end = nodes.register("end-group", GroupName.class, Long.class, this::endHere);
     }
 
-    /** Returns the members and the unfinished jobs that it had. */
-    Use delete(GroupName name, boolean discard) throws ApiException {
+    Object delete(ApiRequest request) throws ApiException, IOException {
+        Consent consent = Consent.of(request);
+        return new MoveRetry(groups).write(groups.resolve(request), name -> delete(name, consent));
+    }
+
+    private Object delete(GroupName name, Consent consent) throws ApiException, IOException {
+        GroupDirectory.Durable durable = groups.durable(name);
+        if (durable != null) {
+            return consent.run(
+                    () -> groups.losses(copy -> copy.discard(name.subscription())),
+                    () -> deleteDurable(name, durable, consent.limit() > 0));
+        }
+        long jobs = jobsOfPlain(name);
+        return consent.run(
+                () -> List.of(Loss.ofJobs(name.subscription(), jobs, true, "unfinished job")),
+                () -> deletePlain(name, jobs));
+    }
+
+    private Deleted deleteDurable(GroupName name, GroupDirectory.Durable durable, boolean discard)
+            throws ApiException, StreamException {
+        GroupChanges changes = new GroupChanges(groups);
+        Pools.Deletion deletion = changes.pools().delete(name.subscription(), discard);
+        changes.forgetOtherNames(durable.subscription());
+        return new Deleted(
+                name.toString(),
+                deletion.stream(),
+                deletion.dropped(),
+                groups.find(name) == null
+                        ? List.of()
+                        : List.of("Its workers stay subscribed, as a plain group"));
+    }
+
+    /** Refuses a group that cannot be deleted. */
+    private long jobsOfPlain(GroupName name) throws ApiException {
         List<Use> parts = all(use.askAll(name, TIMEOUT), "nothing was deleted");
         long jobs = parts.stream().mapToLong(Use::jobs).sum();
         if (parts.stream().anyMatch(each -> each.connected() > 0)) {
@@ -43,17 +86,25 @@ final class PlainGroupDeletion {
         if (parts.stream().allMatch(each -> each.members() == 0)) {
             throw ApiException.conflict(
                     name
-                            + " is not durable, and only its dead letters are left; discard them"
+                            + " has been deleted, and only its dead letters are left; discard them"
                             + " with rotamq groups dead-letters "
                             + name.argument());
         }
-        if (jobs > 0 && !discard) {
-            throw ApiException.conflict(
-                    "%s has unfinished jobs (%d); let its workers finish, or give the jobs up with --discard"
-                            .formatted(name, jobs));
-        }
-        List<Long> ended = all(end.askAll(name, TIMEOUT), "the group may still exist");
-        return new Use(ended.stream().mapToLong(Long::longValue).sum(), 0, jobs);
+        return jobs;
+    }
+
+    private Deleted deletePlain(GroupName name, long jobs) throws ApiException {
+        long ended =
+                all(end.askAll(name, TIMEOUT), "the group may still exist").stream()
+                        .mapToLong(Long::longValue)
+                        .sum();
+        return new Deleted(
+                name.toString(),
+                null,
+                jobs,
+                List.of(
+                        "Offline clients that have lost this subscription, and are not told so: "
+                                + ended));
     }
 
     private static <T> List<T> all(Answers<T> answers, String otherwise) throws ApiException {
@@ -76,7 +127,7 @@ final class PlainGroupDeletion {
 
     /** The backlog goes first, so that it counts as purged and not as lost. */
     private long endHere(GroupName name) throws ApiException {
-        local.purge(name);
+        local.purge(name, Long.MAX_VALUE);
         NodeAdmin admin = local.groups().node().admin();
         long ended = 0;
         for (GroupSnapshot.MemberSnapshot member : ownMembers(local.groups().snapshot(name))) {
