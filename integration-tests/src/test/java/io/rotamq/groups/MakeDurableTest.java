@@ -104,12 +104,12 @@ class MakeDurableTest {
     }
 
     @Test
-    void aDryRunChangesNothingAndWarnsOfUnlimitedRetention() {
+    void aDryRunChangesNothingAndPlansAStreamThatRemovesFinishedJobs() {
         plain("'max-attempts':1");
 
         JsonNode plan = api.call("POST", path, "{'dry-run':true}");
 
-        assertThat(plan.path("warnings").toString()).contains("--max-age");
+        assertThat(plan.at("/stream/retention/until-acknowledged").asBoolean()).isTrue();
         assertThat(api.status("GET", "/streams/" + name)).isEqualTo(404);
     }
 

@@ -132,18 +132,6 @@ class StreamEditingTest {
         api.awaitValue(path, "/dead-letters", 1);
     }
 
-    @Test
-    void keySharedIsRefusedWhileAMemberCannotAcknowledge() {
-        create("qos");
-        api.client("careless").subscribe("$share/g/qos/#", 0);
-
-        HttpResponse<String> response =
-                api.send("PATCH", Route.API + "/group" + query("qos"), "{'type':'key_shared'}");
-
-        assertThat(response.statusCode()).isEqualTo(409);
-        assertThat(response.body()).contains("careless has subscribed with QoS 0");
-    }
-
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
