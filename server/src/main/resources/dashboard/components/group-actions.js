@@ -81,7 +81,7 @@ function affinityOption() {
 function makeDurableButton(group, page) {
   /** @type {Options} */
   const options = {
-    stream: { label: "Stream", hint: "Empty: the one that covers the filter, or a new one." },
+    stream: { label: "Stream", hint: "Empty: the one that fits, or a new one." },
     type: { label: "Type", hint: "automatic keeps the order that the group has now.", choices: ["", ...DURABLE_TYPES] },
     affinity: { ...affinityOption(), choices: ["", "hash", "none"] },
     partitions: { label: "Partitions", hint: "Of a new stream." },

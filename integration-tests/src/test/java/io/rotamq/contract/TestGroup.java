@@ -90,8 +90,6 @@ final class TestGroup implements AutoCloseable {
         group.putAll(Map.of("share", name, "filter", name + "/#"));
         if (type.isDurable()) {
             group.put("type", type.strategy());
-            // A stalled link must not make a filtered member's keys be skipped.
-            group.put("unmatched-keys", "hold");
             if (type == GroupType.DURABLE_NO_AFFINITY) {
                 group.put("affinity", "none");
             }

@@ -137,7 +137,10 @@ class DeadLetterSearchIT {
     /** Every third job has another error. */
     private static RawClient giveUp(TestGroup group, int jobs) {
         RawClient worker = group.worker("a");
-        group.output("groups set NAME --on-reject redeliver --max-attempts 1");
+        boolean durable = group.view().hasNonNull("stream");
+        group.output(
+                "groups set NAME --max-attempts 1 "
+                        + (durable ? "--retry-for 0" : "--on-reject redeliver"));
         group.publish(jobs, jobs);
         for (int i = 0; i < jobs; i++) {
             GroupJobsIT.fail(

@@ -102,7 +102,8 @@ class GroupDeadLettersIT {
         TestGroup group = new TestGroup(api, kind, "shared");
         RawClient worker = group.worker("a");
 
-        assertThat(group.cli("groups set NAME --dead-letter-topic dead/NAME").err())
+        String unlimited = kind.equals("durable") ? " --max-attempts 0 --on-reject discard" : "";
+        assertThat(group.cli("groups set NAME --dead-letter-topic dead/NAME" + unlimited).err())
                 .contains(
                         "No failed job reaches",
                         "Set max-attempts",
@@ -139,7 +140,7 @@ class GroupDeadLettersIT {
                         streams:
                           - name: s
                             topics: [s/#]
-                            subscriptions: [{share: c, filter: s/#, dead-letter-topic: dead/c}]
+                            subscriptions: [{share: c, filter: s/#, dead-letter-topic: dead/c, max-attempts: 0}]
                         """);
 
         assertThat(Cli.run("config", "check", "--config", file.toString()).err())
