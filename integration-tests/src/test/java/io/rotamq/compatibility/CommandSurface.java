@@ -22,7 +22,7 @@ final class CommandSurface {
     private static final Pattern FLAG = Pattern.compile("(?m)^  (?:(-\\w),|   ) (--[\\w-]+=?)");
     private static final Pattern SUBCOMMAND = Pattern.compile("(?m)^  ([a-z-]+)[ ,]");
 
-    /** The help does not list these, because other commands do the same. */
+    /** The help of 1.2.0 does not list these, because other commands do the same. */
     private static final List<String> UNLISTED =
             List.of(
                     "sharing",
@@ -94,7 +94,13 @@ final class CommandSurface {
     static Set<String> flags() {
         Set<String> lines = new TreeSet<>();
         addFlags("", lines);
-        UNLISTED.forEach(command -> addFlags(command + " ", lines));
+        UNLISTED.stream()
+                .filter(
+                        command ->
+                                Cli.run((command + " --help").split(" "))
+                                        .out()
+                                        .contains("rotamq " + command))
+                .forEach(command -> addFlags(command + " ", lines));
         return lines;
     }
 

@@ -24,18 +24,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A running cluster mixes only with the previous release. The other node is only its record. */
 class OlderPeersIT {
-    private static final int PREVIOUS_LEVEL = 2;
     private static final String STEPS =
             "the release on old is too old to share a cluster with this one: upgrade every node to"
-                    + " release 244088a5 first, or stop all nodes and start them with this release";
+                    + " release 1.2.0 first, or stop all nodes and start them with this release";
 
     @TempDir Path directory;
     private TestCluster cluster;
     private ClusterNode node;
     private ServerSocket link;
+    private int previousLevel;
 
     @BeforeEach
     void startEtcd() throws IOException {
+        previousLevel = Integer.parseInt(Release.PREVIOUS.lines("feature-level.txt").getFirst());
         cluster = new TestCluster(directory);
         node = cluster.node("n1");
         link = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -49,7 +50,7 @@ class OlderPeersIT {
 
     @Test
     void aNodeRefusesToStartBesideAnOlderOneAndLeavesItsDataAlone() {
-        try (EtcdRegistry _ = register(PREVIOUS_LEVEL - 1)) {
+        try (EtcdRegistry _ = register(previousLevel - 1)) {
             assertThatThrownBy(node::start).hasStackTraceContaining(STEPS);
             assertThat(cluster.data("n1").resolve("store")).doesNotExist();
         }
@@ -75,7 +76,7 @@ class OlderPeersIT {
 
     @Test
     void aNodeOfThePreviousReleaseIsLinked() {
-        try (EtcdRegistry _ = register(PREVIOUS_LEVEL)) {
+        try (EtcdRegistry _ = register(previousLevel)) {
             node.start();
 
             eventually()

@@ -1,5 +1,6 @@
 package io.rotamq.compatibility;
 
+import io.rotamq.core.registry.NodeRecord;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,6 +23,9 @@ final class Recorder {
         Path output = Files.createDirectories(Path.of(arguments[0]));
         Path scratch = Path.of(arguments[1]).toAbsolutePath();
         Files.write(output.resolve("worker-api.txt"), WorkerApi.shownIn(Path.of("docs")));
+        // A plain reference would be compiled in, and so not be that of the release.
+        Object level = NodeRecord.class.getField("FEATURE_LEVEL").get(null);
+        Files.write(output.resolve("feature-level.txt"), List.of(level.toString()));
         Files.write(output.resolve("settings.txt"), CommandSurface.settings());
         Files.write(output.resolve("setting-values.txt"), CommandSurface.acceptedValues());
         Files.write(output.resolve("flags.txt"), CommandSurface.flags());
@@ -35,6 +39,7 @@ final class Recorder {
         record(SampleStandalone::write, scratch, output.resolve("rows.zip"));
         record(SampleFolder::write, scratch, output.resolve("folder.zip"));
         record(SampleJobs::write, scratch, output.resolve("jobs.zip"));
+        record(SampleGroups::write, scratch, output.resolve("groups.zip"));
         record(SampleRunner::write, scratch, output.resolve("runner.zip"));
         record(
                 directory -> new SampleContexts(directory).write(),

@@ -20,9 +20,14 @@ final class RecordingClock {
 
     /** A program that runs a command under that clock. */
     static List<String> wrapper(Path directory) throws IOException {
+        return wrapper(directory, Duration.ofHours(1));
+    }
+
+    /** The same at another time after the recording. */
+    static List<String> wrapper(Path directory, Duration after) throws IOException {
         Instant recorded = Instant.parse(Files.readString(directory.resolve(FILE)));
         FakeClock clock = new FakeClock(directory.resolve("clock"));
-        clock.set(Duration.between(Instant.now(), recorded).plusHours(1));
+        clock.set(Duration.between(Instant.now(), recorded).plus(after));
         return clock.wrapper();
     }
 }

@@ -7,8 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** The releases whose fixtures {@link Recorder} wrote. */
@@ -24,17 +22,12 @@ enum Release {
     /** Version 1.0.0. */
     FIFTH("3a60549f"),
     /** Version 1.1.0. */
-    SIXTH("5816c849");
+    SIXTH("5816c849"),
+    /** Version 1.2.0. */
+    SEVENTH("89f44887");
 
-    /** Requests that were refused and are now served, with what must hold instead. */
-    private static final Map<String, String> NOW_ACCEPTED =
-            Map.of(
-                    "exit 2 groups show g --admin=URL",
-                    "exit 0 groups show g --admin=URL",
-                    "route POST /api/v1/streams {\"name\":\"overlapping\",\"topics\":[\"s/1\"]} ->"
-                            + " 409",
-                    "route POST /api/v1/streams {\"name\":\"overlapping\",\"topics\":[\"s/1\"]} ->"
-                            + " 200");
+    /** The only one with lists of names, and the only one that a running cluster mixes with. */
+    static final Release PREVIOUS = SEVENTH;
 
     private final String commit;
 
@@ -58,14 +51,6 @@ enum Release {
         List<String> lines = Files.readAllLines(fixture(list));
         assertThat(lines).isNotEmpty();
         return lines;
-    }
-
-    /** Additions are free. */
-    void assertNothingLost(String list, Set<String> current) throws IOException {
-        assertThat(lines(list))
-                .filteredOn(line -> !current.contains(NOW_ACCEPTED.getOrDefault(line, line)))
-                .as("lost from %s of %s", list, commit)
-                .isEmpty();
     }
 
     void unpack(String archive, Path directory) throws IOException {

@@ -34,7 +34,9 @@ class ReleasedClusterIT {
             cluster.startAt(HOST);
 
             cluster.assertWhole("retained/kept", "retained/after-backup");
-            release.assertNothingLost("replication.txt", cluster.probe());
+            if (release == Release.PREVIOUS) {
+                ReleasedNames.assertKept("replication.txt", cluster.probe());
+            }
         }
     }
 
@@ -130,6 +132,9 @@ class ReleasedClusterIT {
             cluster.assertWhole();
             if (release.isAtLeast(Release.FIFTH)) {
                 cluster.assertParkedJobs();
+            }
+            if (release.isAtLeast(Release.SEVENTH)) {
+                cluster.assertGroupsAndHandedOverJobs();
             }
         }
     }

@@ -1,113 +1,73 @@
 package io.rotamq.compatibility;
 
+import static io.rotamq.compatibility.ReleasedNames.assertKept;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
+import io.rotamq.compatibility.ReleasedNames.Change;
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Everything that a release offered is still there; additions are free. */
+/** Whatever the previous release offered is still there, unless it has an upgrade step. */
 @Timeout(180)
 class ReleasedInterfaceIT {
+    @TempDir Path directory;
+
     @Test
     void settingsKeepTheirKeysAndDefaults() throws Exception {
-        Set<String> current = CommandSurface.settings();
-        for (Release release : Release.values()) {
-            release.assertNothingLost("settings.txt", current);
-        }
+        assertKept("settings.txt", CommandSurface.settings());
     }
 
     @Test
     void settingsKeepTheirVariablesKeywordsAndRanges() throws Exception {
-        Set<String> released = new TreeSet<>();
-        for (Release release : Release.values()) {
-            released.addAll(release.lines("setting-values.txt"));
-        }
-
-        assertThat(released).map(CommandSurface::refusal).containsOnly("");
+        assertKept("setting-values.txt", line -> CommandSurface.refusal(line).isEmpty());
     }
 
     @Test
     void commandsKeepTheirFlags() throws Exception {
-        Set<String> current = CommandSurface.flags();
-        for (Release release : Release.values()) {
-            release.assertNothingLost("flags.txt", current);
-        }
+        assertKept("flags.txt", CommandSurface.flags());
     }
 
     @Test
-    void routesJsonFieldsMetricsAndExitStatusesRemain(@TempDir Path directory) throws Exception {
-        Set<String> current = RunningSurface.probe(directory);
-        for (Release release : Release.values()) {
-            release.assertNothingLost("running.txt", current);
-        }
+    void routesJsonFieldsMetricsAndExitStatusesRemain() throws Exception {
+        assertKept("running.txt", RunningSurface.probe(directory));
     }
 
     @Test
-    void theVersionedApiKeepsItsOperationsFieldsAndRoles(@TempDir Path directory) throws Exception {
-        Set<String> current = ApiSurface.probe(directory);
-        for (Release release : EnumSet.complementOf(EnumSet.of(Release.FIRST))) {
-            release.assertNothingLost("api.txt", current);
-        }
+    void theVersionedApiKeepsItsOperationsFieldsAndRoles() throws Exception {
+        assertKept("api.txt", ApiSurface.probe(directory));
     }
 
     @Test
-    void theRoutesOfGroupsDeadLettersAndBansRemain(@TempDir Path directory) throws Exception {
-        Set<String> current = GroupsSurface.probe(directory);
-        for (Release release : EnumSet.complementOf(EnumSet.of(Release.FIRST, Release.SECOND))) {
-            release.assertNothingLost("groups-api.txt", current);
-        }
+    void theRoutesOfGroupsDeadLettersAndBansRemain() throws Exception {
+        assertKept("groups-api.txt", GroupsSurface.probe(directory));
     }
 
     @Test
-    void theRunnerKeepsItsVariablesHeadersMetricsAndExitStatuses(@TempDir Path directory)
-            throws Exception {
-        Set<String> current = RunnerSurface.probe(directory);
-        for (Release release : EnumSet.complementOf(EnumSet.of(Release.FIRST, Release.SECOND))) {
-            release.assertNothingLost("runner.txt", current);
-        }
+    void theRunnerKeepsItsVariablesHeadersMetricsAndExitStatuses() throws Exception {
+        assertKept("runner.txt", RunnerSurface.probe(directory));
     }
 
     @Test
-    void theRoutesOfPoolsTheGateDelaysBridgesAndAccessRemain(@TempDir Path directory)
-            throws Exception {
-        Set<String> current = OperationsSurface.probe(directory);
-        for (Release release : Release.FOURTH.andLater()) {
-            release.assertNothingLost("operations-api.txt", current);
-        }
+    void theRoutesOfPoolsTheGateDelaysBridgesAndAccessRemain() throws Exception {
+        assertKept("operations-api.txt", OperationsSurface.probe(directory));
     }
 
     @Test
-    void theRoutesAndCommandsOfJobsArchivesContextsAndBatchesRemain(@TempDir Path directory)
-            throws Exception {
-        Set<String> current = JobsSurface.probe(directory);
-        for (Release release : Release.FIFTH.andLater()) {
-            release.assertNothingLost("jobs-api.txt", current);
-        }
+    void theRoutesAndCommandsOfJobsArchivesContextsAndBatchesRemain() throws Exception {
+        assertKept("jobs-api.txt", JobsSurface.probe(directory));
     }
 
-    @ParameterizedTest
-    @EnumSource(from = "FOURTH")
-    void theChartKeepsItsValuesAndDefaults(Release release) throws Exception {
-        release.assertNothingLost("chart.txt", ChartSurface.of(Path.of("../deploy/helm")));
+    @Test
+    void theChartKeepsItsValuesAndDefaults() throws Exception {
+        assertKept("chart.txt", ChartSurface.of(Path.of("../deploy/helm")));
     }
 
     @Test
     void theWorkerLibraryKeepsWhatItsManualShowed() throws Exception {
-        assertThat(
-                        Files.readAllLines(
-                                Path.of(
-                                        "src/test/resources/compatibility/89f44887/worker-api.txt")))
-                .isNotEmpty()
-                .allMatch(WorkerApi::holds);
+        assertKept("worker-api.txt", WorkerApi::holds);
     }
 
     @Test
@@ -119,5 +79,21 @@ class ReleasedInterfaceIT {
                                 "io.rotamq.worker.Worker await:()I",
                                 "io.rotamq.worker.gate.Effect requires other:()J"))
                 .noneMatch(WorkerApi::holds);
+    }
+
+    @Test
+    void onlyAStepThatIsOnThePageExcusesALoss() {
+        List<Change> changes =
+                List.of(
+                        Change.parse("written flags.txt old --.*"),
+                        Change.parse("written flags.txt kept"),
+                        Change.parse("unwritten flags.txt other"));
+        List<String> lost = List.of("old --json", "other", "older --json");
+
+        assertThat(ReleasedNames.problems(lost, changes, "\n| `written` | If | Then |"))
+                .containsExactly(
+                        "not lost: kept",
+                        "no such upgrade step: unwritten",
+                        "lost without a step: older --json");
     }
 }

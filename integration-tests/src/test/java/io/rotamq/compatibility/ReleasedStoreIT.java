@@ -5,6 +5,7 @@ import static org.junit.jupiter.params.provider.EnumSource.Mode.EXCLUDE;
 
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.CliProcess;
+import io.rotamq.testkit.process.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -159,6 +160,35 @@ class ReleasedStoreIT {
     }
 
     @ParameterizedTest
+    @EnumSource(from = "SEVENTH")
+    void keptJobsPurgesChangesAppliedFilesAndAffinityOpenWhole(Release release) throws Exception {
+        release.unpack("groups.zip", directory);
+
+        SampleGroups.assertWhole(directory, "data");
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "SEVENTH")
+    void aBackupArchiveWithKeptJobsPurgesAndChangesRestoresWhole(Release release) throws Exception {
+        release.unpack("groups.zip", directory);
+        restore(SampleBroker.ARCHIVE);
+
+        SampleGroups.assertWhole(directory, "restored");
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "SEVENTH")
+    void aPublishersTokenKeepsItsTopics(Release release) throws Exception {
+        release.unpack("tokens.zip", directory);
+
+        start("--set=storage.enabled=false", "--set=admin.tokens-file=tokens");
+
+        assertThat(withToken("sensor", "publish", "sensors/a", "m").status()).isZero();
+        assertThat(withToken("sensor", "publish", "other", "m").err()).contains("sensors/#");
+        assertThat(withToken("sensor", "clients", "list").status()).isNotZero();
+    }
+
+    @ParameterizedTest
     @EnumSource(from = "FIFTH")
     void savedContextsStillLogIn(Release release) throws Exception {
         release.unpack("contexts.zip", directory);
@@ -167,13 +197,13 @@ class ReleasedStoreIT {
     }
 
     private Cli whoAmI(String name) throws IOException {
+        return withToken(name, "token", "whoami", "--json");
+    }
+
+    private Cli withToken(String name, String... command) throws IOException {
         String token = Files.readString(directory.resolve(name + ".token")).strip();
-        return Cli.run(
-                Map.of("ROTAMQ_TOKEN", token),
-                "token",
-                "whoami",
-                "--json",
-                "--admin=" + broker.adminUrl());
+        List<String> arguments = Commands.of(List.of(command), "--admin=" + broker.adminUrl());
+        return Cli.run(Map.of("ROTAMQ_TOKEN", token), arguments.toArray(String[]::new));
     }
 
     private void restore(String backup) {

@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
-/** Probes the unversioned routes, their commands and the metrics of a two-node cluster. */
+/**
+ * Probes the routes of health, rules, publishes and backups, the basic commands and the metrics of
+ * a two-node cluster.
+ */
 final class RunningSurface {
     private static final String REQUESTS =
             """
@@ -19,28 +22,31 @@ final class RunningSurface {
             GET /health/ready
             HEAD /health/ready
             GET /metrics
+            GET /api/v1/cluster
             GET /cluster
             GET /groups
-            GET /groups?share=g&filter=t
-            GET /groups?share=none&filter=t
-            GET /groups?share=g
-            PUT /sharing/rules {"share":"x","filter":"*","strategy":"sticky"}
-            PUT /sharing/rules {"strategy":"none"}
-            PATCH /sharing/rules {"share":"x","backlog":{"high-water":5,"max-bytes":"1MiB"}}
             GET /sharing/rules
-            DELETE /sharing/rules?share=x
-            DELETE /sharing/rules?share=none
-            POST /publish {"topic":"u","payload":"m","qos":2,"retain":true}
-            POST /publish {"topic":"u","payload-base64":"bQ==","properties":{"message-expiry":9}}
-            POST /publish {"topic":"u","properties":{"payload-format":"text","content-type":"a/b"}}
-            POST /publish {"topic":"u","properties":{"correlation-data-base64":"bQ=="}}
-            POST /publish {"topic":"u","properties":{"response-topic":"r","user-properties":[]}}
-            POST /publish {"topic":"$SYS/x"}
-            POST /publish {}
-            GET /publish
-            POST /backup {"directory":"DIR/by-http"}
-            POST /backup {"directory":"DIR"}
+            POST /publish {"topic":"u"}
             POST /backup {}
+            GET /api/v1/groups
+            GET /api/v1/group?share=g&filter=t
+            PUT /api/v1/sharing/rules {"share":"x","filter":"*","strategy":"sticky"}
+            PUT /api/v1/sharing/rules {"strategy":"none"}
+            PATCH /api/v1/sharing/rules {"share":"x","backlog":{"high-water":5,"max-bytes":"1MiB"}}
+            GET /api/v1/sharing/rules
+            DELETE /api/v1/sharing/rules?share=x
+            DELETE /api/v1/sharing/rules?share=none
+            POST /api/v1/publish {"topic":"u","payload":"m","qos":2,"retain":true}
+            POST /api/v1/publish {"topic":"u","payload-base64":"bQ==","properties":{"message-expiry":9}}
+            POST /api/v1/publish {"topic":"u","properties":{"payload-format":"text","content-type":"a/b"}}
+            POST /api/v1/publish {"topic":"u","properties":{"correlation-data-base64":"bQ=="}}
+            POST /api/v1/publish {"topic":"u","properties":{"response-topic":"r","user-properties":[]}}
+            POST /api/v1/publish {"topic":"$SYS/x"}
+            POST /api/v1/publish {}
+            GET /api/v1/publish
+            POST /api/v1/backup {"directory":"DIR/by-http"}
+            POST /api/v1/backup {"directory":"DIR"}
+            POST /api/v1/backup {}
             """;
     private static final String COMMANDS =
             """
@@ -82,7 +88,8 @@ final class RunningSurface {
                 CliProcess two = node("two", directory, etcd);
                 SurfaceProbe probe = new SurfaceProbe(one.adminUrl(), directory)) {
             two.port("mqtt");
-            probe.awaitMatch("/cluster", "\"reachable\":true");
+            probe.awaitMatch("/api/v1/cluster", "\"reachable\":true");
+            probe.awaitProcessorUse();
             one.client(ConnectPacket.v5("member")).subscribe("$share/g/t", 1);
             probe.requests(REQUESTS);
             probe.metrics("rotamq_.*");

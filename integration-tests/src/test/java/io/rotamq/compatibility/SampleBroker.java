@@ -35,11 +35,16 @@ record SampleBroker(CliProcess process, List<String> adminFlags) {
 
     /** Runs a command that must succeed; its words are separated by spaces. */
     JsonNode json(String command) {
-        Stream<String> words = Stream.of((command + " --json").split(" "));
-        return new JsonMapper()
-                .readTree(
-                        Cli.output(
-                                Stream.concat(words, adminFlags.stream()).toArray(String[]::new)));
+        return new JsonMapper().readTree(output(command + " --json"));
+    }
+
+    String output(String command) {
+        Stream<String> words = Stream.of(command.split(" "));
+        return Cli.output(Stream.concat(words, adminFlags.stream()).toArray(String[]::new));
+    }
+
+    int backlog(String group) {
+        return json("groups jobs " + group).requiredAt("/counts/backlog").asInt();
     }
 
     void downloadBackup(Path directory) {

@@ -38,7 +38,6 @@ final class SampleCluster extends TestCluster {
     private static final String SNAPSHOT = "etcd.snapshot";
     private static final String REQUESTS =
             """
-            GET /cluster
             GET /api/v1/cluster
             GET /api/v1/overview
             GET /api/v1/streams/orders
@@ -140,7 +139,7 @@ final class SampleCluster extends TestCluster {
     private void awaitLinkedAndReady() throws IOException {
         for (CliProcess node : nodes) {
             try (SurfaceProbe probe = new SurfaceProbe(node.adminUrl(), directory)) {
-                probe.awaitMatch("/cluster", "(\"reachable\":true.*){2}\"settled\":true");
+                probe.awaitMatch("/api/v1/cluster", "(\"reachable\":true.*){2}\"settled\":true");
                 probe.awaitMatch("/health/ready", "^ready");
             }
         }

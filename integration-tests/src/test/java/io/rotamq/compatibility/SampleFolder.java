@@ -23,8 +23,8 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * A cluster from {@code rotamq cluster init}, with its own etcd: {@link SampleAccess}, {@link
- * SampleRows}, {@link SampleBridge}, the parked jobs of {@link SampleJobs}, and a stream whose
- * partitions have moved to other slots.
+ * SampleRows}, {@link SampleBridge}, the parked jobs of {@link SampleJobs}, {@link SampleGroups},
+ * {@link SampleHandOver}, and a stream whose partitions have moved to other slots.
  */
 final class SampleFolder extends TestCluster {
     /** etcd's data holds these addresses. Other tests take their ports from another range. */
@@ -64,7 +64,7 @@ final class SampleFolder extends TestCluster {
         List<String> files = new ArrayList<>(NODES);
         files.addAll(List.of("conf", "backup", TOKEN, PASSWORD, SLOTS));
         files.addAll(List.of(SampleAccess.CREDENTIALS, SampleBridge.CLIENT_ID));
-        files.addAll(List.of(SampleBroker.ARCHIVE, SampleJobs.FAILING_JOB));
+        files.addAll(List.of(SampleBroker.ARCHIVE, SampleJobs.FAILING_JOB, SampleGroups.APPLIED));
         return files;
     }
 
@@ -113,11 +113,15 @@ final class SampleFolder extends TestCluster {
         Files.write(directory.resolve(SLOTS), slots());
         new SampleJobs(first, directory).fillParked();
         bridge.fill(nodes.get(1));
+        new SampleGroups(first, directory).fill();
+        SampleHandOver handOver = new SampleHandOver(first);
+        RawClient worker = handOver.startJobs();
         new SampleRows(nodes.getLast()).fill();
         awaitSettled();
         Stream<String> backup = Stream.of("backup", directory.resolve("backup").toString());
         Cli.output(Stream.concat(backup, first.adminFlags().stream()).toArray(String[]::new));
         nodes.get(1).downloadBackup(directory);
+        handOver.drain(NODES.getLast(), worker);
     }
 
     /** Consumes the state, each part through another node than it was written through. */
@@ -146,6 +150,11 @@ final class SampleFolder extends TestCluster {
 
     void assertParkedJobs() throws IOException {
         new SampleJobs(nodes.getLast(), directory).assertParked();
+    }
+
+    void assertGroupsAndHandedOverJobs() throws IOException {
+        new SampleGroups(nodes.get(1), directory).assertWhole();
+        new SampleHandOver(nodes.getLast()).assertWhole();
     }
 
     private List<String> slots() {

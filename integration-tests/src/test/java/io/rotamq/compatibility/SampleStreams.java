@@ -7,7 +7,6 @@ import static java.util.stream.Collectors.toList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.AckPacket;
 import io.rotamq.testkit.CliProcess;
 import io.rotamq.testkit.ConnectPacket;
@@ -25,7 +24,6 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Writes and reads back streams with cold segments, a cursor with gaps, a paused subscription and a
@@ -45,7 +43,6 @@ final class SampleStreams {
             create orders --topic=orders/# --partitions=3 --key=topic-level:2 --max-messages=5000
             subscribe orders billing --type=shared --max-attempts=9
             subscribe orders audit --type=key_shared --ack-timeout=5m
-            pause orders audit
             create tasks --topic=tasks/# --client-subscriptions
             subscribe tasks strict --type=exclusive --on-reject=dead_letter --dead-letter-topic=dead/tasks
             """;
@@ -89,6 +86,7 @@ final class SampleStreams {
         for (String declaration : DECLARATIONS.lines().toList()) {
             streams(declaration);
         }
+        json("groups pause audit");
         RawClient publisher = client("stream-publisher");
         for (int number = 1; number <= PER_DEVICE; number++) {
             for (String device : DEVICES) {
@@ -136,7 +134,7 @@ final class SampleStreams {
         assertThat(streams("read tasks-dead").findValuesAsString("payload"))
                 .containsExactly("rejected");
         RawClient strict = consumer("strict", "tasks");
-        streams("redrive tasks strict");
+        json("groups dead-letters strict --redrive=all");
         assertThat(strict.receive().text()).isEqualTo("rejected");
     }
 
@@ -161,7 +159,7 @@ final class SampleStreams {
     /** The paused subscription has not moved, so it reads both tiers from the start. */
     private void assertReplay() throws IOException {
         RawClient audit = consumer("audit", "orders");
-        streams("resume orders audit");
+        json("groups resume audit");
         List<Received> all = audit.receive(TOTAL);
         assertThat(byDevice(all))
                 .hasSameSizeAs(DEVICES)
@@ -188,8 +186,11 @@ final class SampleStreams {
     }
 
     private JsonNode streams(String command) throws IOException {
-        String line = "streams " + command + " --json --admin=" + broker.adminUrl();
-        return new JsonMapper().readTree(Cli.output(line.split(" ")));
+        return json("streams " + command);
+    }
+
+    private JsonNode json(String command) throws IOException {
+        return SampleBroker.open(broker).json(command);
     }
 
     private RawClient client(String clientId) throws IOException {

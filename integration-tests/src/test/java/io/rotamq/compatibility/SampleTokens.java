@@ -1,6 +1,7 @@
 package io.rotamq.compatibility;
 
 import io.rotamq.server.cli.Cli;
+import io.rotamq.testkit.process.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,14 +17,17 @@ final class SampleTokens {
         create(directory, "ops", "admin");
         create(directory, "revoked", "admin");
         create(directory, "monitor", "viewer");
+        create(directory, "sensor", "publisher", "--topic=sensors/#");
         Cli.output("token", "revoke", "revoked", "--file=" + directory.resolve("tokens"));
-        return List.of("tokens", "ops.token", "revoked.token", "monitor.token");
+        return List.of("tokens", "ops.token", "revoked.token", "monitor.token", "sensor.token");
     }
 
-    private static void create(Path directory, String name, String role) throws IOException {
+    private static void create(Path directory, String name, String role, String... more)
+            throws IOException {
         String file = "--file=" + directory.resolve("tokens");
+        List<String> command =
+                Commands.of("token", "create", name, "--role=" + role, file, List.of(more));
         Files.writeString(
-                directory.resolve(name + ".token"),
-                Cli.output("token", "create", name, "--role=" + role, file));
+                directory.resolve(name + ".token"), Cli.output(command.toArray(String[]::new)));
     }
 }

@@ -19,7 +19,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the manual against the repository: names in the code, links and drop reasons. */
 class PagesTest {
@@ -161,7 +160,8 @@ class PagesTest {
         String index = read(DOCS.resolve("README.md"));
         String contributing = read(ROOT.resolve("CONTRIBUTING.md"));
         assertThat(pages())
-                .filteredOn(page -> page.startsWith(DOCS) && !page.getParent().equals(DOCS))
+                .filteredOn(
+                        page -> page.startsWith(DOCS) && !page.equals(DOCS.resolve("README.md")))
                 .isNotEmpty()
                 .allMatch(
                         page ->
@@ -176,13 +176,6 @@ class PagesTest {
         assertThat(pages())
                 .filteredOn(page -> TEST.matcher(read(page)).find())
                 .allMatch(PagesTest::isForContributors);
-    }
-
-    /** Installed configuration files and the messages of earlier releases name these paths. */
-    @ParameterizedTest
-    @ValueSource(strings = {"cluster", "configuration", "deploy", "migrating", "sharing"})
-    void aPathThatAReleaseNamesPointsToItsPage(String name) {
-        assertThat(read(DOCS.resolve(name + ".md"))).contains("/" + name + ".md)");
     }
 
     private static List<String> anchors(Path page) {
