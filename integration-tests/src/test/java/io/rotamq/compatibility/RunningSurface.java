@@ -92,6 +92,7 @@ final class RunningSurface {
             probe.awaitProcessorUse();
             one.client(ConnectPacket.v5("member")).subscribe("$share/g/t", 1);
             probe.requests(REQUESTS);
+            probe.awaitMatch("/metrics", "rotamq_file_not_in_force.*node=\"two\"");
             probe.metrics("rotamq_.*");
             probe.commands(COMMANDS);
             probe.lines().add("exit " + one.stop() + " at SIGTERM");

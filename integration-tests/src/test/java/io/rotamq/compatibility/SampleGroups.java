@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Writes and reads back kept jobs, a purged key, a group's change and its correction, an applied
@@ -117,7 +118,8 @@ final class SampleGroups {
         broker.json("groups replay kept --since=earliest");
         assertThat(jobs("kept", 3)).containsExactly("1", "2", "3");
 
-        assertThat(broker.json("streams read purged").findValuesAsString("payload"))
+        assertThat(broker.output("streams read purged --json").lines())
+                .map(line -> JsonMapper.shared().readTree(line).required("payload").asString())
                 .containsExactly("other key", "later");
         assertThat(jobs("purged", 2)).containsExactlyInAnyOrder("other key", "later");
 

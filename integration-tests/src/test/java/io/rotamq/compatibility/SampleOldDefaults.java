@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
  * this input, so only that release can write it, through {@link #main}.
  */
 final class SampleOldDefaults {
-    /** Beyond the times after which 1.2.0 trimmed queues, and removed groups and dead letters. */
+    /** Beyond the times after which 1.2.0 trimmed queues and removed dead letters. */
     static final Duration LONG_AFTER = Duration.ofDays(20);
 
     private static final String CONFIGURATION =
@@ -47,8 +47,7 @@ final class SampleOldDefaults {
             acl add # --force --user=plant:jürgen
             acl add pool/# --user=reader --action=subscribe
             """;
-    private static final List<String> GROUPS =
-            List.of("pool", "filed", "keyed", "limited", "plain");
+    private static final List<String> GROUPS = List.of("pool", "filed", "keyed", "limited");
     private static final String TAB = "odd/a\tb";
     private static final int QUEUED = 3_000;
     private static final int JOBS = 20;
@@ -95,6 +94,7 @@ final class SampleOldDefaults {
         offline(forADay, "$share/plain/plain/#", 1);
         publish("away/a", QUEUED);
         GROUPS.forEach(group -> publish(group + "/a", JOBS));
+        publish("plain/a", JOBS);
         for (String number : numbers(JOBS)) {
             publisher.publish(PublishPacket.of("retained/" + number, number).qos(1, 1).retain());
         }
@@ -110,7 +110,12 @@ final class SampleOldDefaults {
         publisher.leave();
     }
 
-    /** Consumes the state. */
+    /** Holds until the session of the group's only worker expires, after a day. */
+    static void assertPlainBacklog(CliProcess process) throws IOException {
+        new SampleOldDefaults(process).assertBacklog("plain");
+    }
+
+    /** Consumes the other state. */
     static void assertWhole(CliProcess process) throws IOException {
         SampleOldDefaults sample = new SampleOldDefaults(process);
         sample.assertSessions();
@@ -137,11 +142,15 @@ final class SampleOldDefaults {
         broker.process().client(persistent("at-most-once")).ping();
         broker.process().client(reader()).ping();
         for (String group : GROUPS) {
-            assertThat(broker.worker(group).receive(JOBS))
-                    .as(group)
-                    .map(Received::text)
-                    .containsExactlyInAnyOrderElementsOf(numbers(JOBS));
+            assertBacklog(group);
         }
+    }
+
+    private void assertBacklog(String group) throws IOException {
+        assertThat(broker.worker(group).receive(JOBS))
+                .as(group)
+                .map(Received::text)
+                .containsExactlyInAnyOrderElementsOf(numbers(JOBS));
     }
 
     private void assertDeadLetters() throws IOException {

@@ -18,7 +18,11 @@ class UpgradeDropsNothingIT {
     void backlogsDeadLettersOfflineSessionsAndRetainedMessagesAreWhole() throws Exception {
         Release.SEVENTH.unpack("defaults.zip", directory);
 
-        assertWhole(RecordingClock.wrapper(directory));
+        try (CliProcess broker =
+                SampleOldDefaults.start(directory, RecordingClock.wrapper(directory))) {
+            SampleOldDefaults.assertPlainBacklog(broker);
+            SampleOldDefaults.assertWhole(broker);
+        }
     }
 
     @Test
@@ -30,10 +34,6 @@ class UpgradeDropsNothingIT {
             assertThat(broker.stop()).isZero();
         }
 
-        assertWhole(clock);
-    }
-
-    private void assertWhole(List<String> clock) throws Exception {
         try (CliProcess broker = SampleOldDefaults.start(directory, clock)) {
             SampleOldDefaults.assertWhole(broker);
             assertThat(broker.log()).doesNotContain(" ERROR ");

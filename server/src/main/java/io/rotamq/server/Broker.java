@@ -24,6 +24,7 @@ import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.demotion.Demotion;
 import io.rotamq.server.demotion.DiskRemedies;
 import io.rotamq.server.disk.DiskMonitor;
+import io.rotamq.server.doctor.ReleaseMark;
 import io.rotamq.server.folder.NodeServices;
 import io.rotamq.server.logging.RateLimitedEventLog;
 import io.rotamq.server.net.BoundEndpoint;
@@ -233,6 +234,7 @@ public final class Broker implements RunningBroker {
             broker.stop();
             throw e;
         }
+        ReleaseMark.write(configuration);
         broker.phase = Phase.READY;
         return broker;
     }

@@ -20,6 +20,7 @@ import io.rotamq.server.doctor.Finding;
 import io.rotamq.server.doctor.MachineChecks;
 import io.rotamq.server.doctor.ProgramChecks;
 import io.rotamq.server.doctor.StreamChecks;
+import io.rotamq.server.doctor.UpgradeChecks;
 import io.rotamq.server.folder.ClusterFolder;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +44,8 @@ import tools.jackson.databind.node.ObjectNode;
         description = {
             "Checks a running broker or cluster, or with FOLDER this machine before a start.",
             "Covers ports, names, clocks, certificates, disks, file limits, versions and replicas,"
-                    + " and names the fix of each problem. Exits with 1 after an error."
+                    + " and names the fix of each problem. Exits with 1 after an error.",
+            "For the data of an earlier release, it also lists the upgrade steps that apply."
         })
 public final class DoctorCommand extends RemoteCommand implements Callable<Integer> {
     @Mixin private JsonOptions api = new JsonOptions();
@@ -54,11 +56,20 @@ public final class DoctorCommand extends RemoteCommand implements Callable<Integ
             description = "A folder with a rotamq.yaml, or a configuration file.")
     private @Nullable Path folder;
 
-    @Option(names = "--data", paramLabel = "DIR", description = "With FOLDER: as for start.")
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "As for start. A broker without a configuration file needs no FOLDER.")
     private @Nullable String data;
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "With FOLDER: as for start.")
     private List<String> settings = new ArrayList<>();
+
+    @Option(
+            names = "--upgrade",
+            description =
+                    "List the upgrade steps even if this release has already started on the data.")
+    private boolean upgrade;
 
     private final ObjectNode report = ApiJson.MAPPER.createObjectNode();
     private final ArrayNode findings = report.putArray("findings");
@@ -69,7 +80,7 @@ public final class DoctorCommand extends RemoteCommand implements Callable<Integ
 
     @Override
     public Integer call() {
-        int status = folder == null ? checkRunning() : checkFolder(folder);
+        int status = folder == null && data == null && !upgrade ? checkRunning() : checkFiles();
         if (status != ExitStatus.OK) {
             return status;
         }
@@ -84,8 +95,8 @@ public final class DoctorCommand extends RemoteCommand implements Callable<Integ
     }
 
     private int checkRunning() {
-        if (data != null || !settings.isEmpty()) {
-            context.printError("--set and --data need a FOLDER, as in rotamq doctor conf");
+        if (!settings.isEmpty()) {
+            context.printError("settings need a FOLDER or --data, as in rotamq doctor conf");
             return ExitStatus.USAGE;
         }
         int status = run(api.admin, this::ask);
@@ -123,27 +134,55 @@ public final class DoctorCommand extends RemoteCommand implements Callable<Integ
         }
     }
 
-    private int checkFolder(Path path) {
-        Path file = Files.isDirectory(path) ? path.resolve(ClusterFolder.CONFIGURATION) : path;
-        if (!Files.exists(file)) {
-            context.printError(file + " does not exist; rotamq cluster init writes such a folder");
+    private int checkFiles() {
+        Path file =
+                folder != null && Files.isDirectory(folder)
+                        ? folder.resolve(ClusterFolder.CONFIGURATION)
+                        : folder;
+        if (file != null && !Files.exists(file)) {
+            context.printError(
+                    file
+                            + " does not exist; rotamq cluster init writes such a folder, and"
+                            + " --data names a data directory");
             return ExitStatus.USAGE;
         }
+        List<Assignment> assignments = new ArrayList<>();
+        if (data != null) {
+            assignments.add(Assignment.data(data));
+        }
+        settings.forEach(text -> assignments.add(Assignment.set(text)));
         try {
-            List<Assignment> assignments = new ArrayList<>();
-            if (data != null) {
-                assignments.add(Assignment.data(data));
+            UpgradeChecks steps = new UpgradeChecks(file, context.environment(), assignments);
+            boolean upgrading = upgrade || steps.isDue();
+            checkMachine(file, assignments, upgrading);
+            if (upgrading) {
+                steps.run(this::add);
             }
-            settings.forEach(text -> assignments.add(Assignment.set(text)));
-            LoadedConfiguration loaded =
-                    ConfigurationReader.read(file, context.environment(), assignments);
-            MachineChecks.beforeStart(loaded, this::add);
-            ProgramChecks.run(loaded.configuration(), this::add);
         } catch (ConfigurationException e) {
-            String fix = "correct this, and run the doctor again for the other checks";
-            add(new Finding("error", "settings", null, FileErrors.describe(e), fix));
+            refuse(e);
         }
         return ExitStatus.OK;
+    }
+
+    private void checkMachine(
+            @Nullable Path file, List<Assignment> assignments, boolean upgrading) {
+        try {
+            LoadedConfiguration loaded =
+                    ConfigurationReader.read(file, context.environment(), assignments);
+            if (upgrading) {
+                MachineChecks.beforeUpgrade(loaded, this::add);
+            } else {
+                MachineChecks.beforeStart(loaded, this::add);
+            }
+            ProgramChecks.run(loaded.configuration(), this::add);
+        } catch (ConfigurationException e) {
+            refuse(e);
+        }
+    }
+
+    private void refuse(ConfigurationException cause) {
+        String fix = "correct this, and run the doctor again for the other checks";
+        add(new Finding("error", "settings", null, FileErrors.describe(cause), fix));
     }
 
     private void add(Finding finding) {

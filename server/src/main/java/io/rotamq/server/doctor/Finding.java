@@ -5,15 +5,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of one check.
  *
- * @param level {@code ok}, {@code warning} or {@code error}
+ * @param level {@code ok}, {@code warning} or {@code error}; before an upgrade also {@code note}
  * @param node null for the whole cluster, or for a node that does not run
- * @param fix null only if the level is {@code ok}
+ * @param fix null only if the level is {@code ok} or {@code note}
  */
 public record Finding(
         String level, String check, @Nullable String node, String text, @Nullable String fix) {
 
     static Finding ok(String check, String text) {
         return new Finding("ok", check, null, text, null);
+    }
+
+    /** Something that the user has to check, because the doctor cannot. */
+    static Finding note(String check, String text) {
+        return new Finding("note", check, null, text, null);
     }
 
     /** The broker works, but not as well as it should, or not for long. */

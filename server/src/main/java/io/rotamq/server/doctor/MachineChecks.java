@@ -32,6 +32,17 @@ public final class MachineChecks {
         limits(configuration, FileDescriptors.ofProcess(), report);
     }
 
+    /** Only reads, since the earlier release may be running, and have the ports and the data. */
+    public static void beforeUpgrade(LoadedConfiguration loaded, Consumer<Finding> report) {
+        Configuration configuration = loaded.configuration();
+        settings(loaded, report);
+        NetworkChecks.peers(configuration, Set.of(), report);
+        new CertificateChecks(configuration, Instant.now(), false).run(report);
+        DiskChecks.run(configuration, false, report);
+        StreamChecks.beforeStart(configuration).forEach(report);
+        limits(configuration, FileDescriptors.ofProcess(), report);
+    }
+
     /** Only reads. {@code linked} are the other nodes that are known to run. */
     static List<Finding> whileRunning(
             Configuration configuration, Set<String> linked, String slowDisk) {

@@ -1,19 +1,13 @@
 package io.rotamq.server.doctor;
 
 import io.rotamq.config.settings.Configuration;
-import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
-import io.rotamq.core.stream.CatalogRecord;
-import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.formats.jni.UnpackedLibraries;
 import io.rotamq.server.stream.lifecycle.ConfiguredStreams;
 import io.rotamq.storage.StoreView;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /** Compares the streams of a configuration file with those that exist. */
@@ -36,7 +30,7 @@ public final class StreamChecks {
         }
         try (StoreView store = StoreView.open(configuration.storeDirectory())) {
             UnpackedLibraries.delete();
-            List<Finding> findings = compare(declared, stored(store));
+            List<Finding> findings = compare(declared, StoredState.catalog(store));
             return findings.isEmpty()
                     ? List.of(Finding.ok(CHECK, "those of the configuration fit the stored ones"))
                     : findings;
@@ -48,27 +42,5 @@ public final class StreamChecks {
                                     + e.getMessage(),
                             "run rotamq doctor again once the broker has started"));
         }
-    }
-
-    /** A standalone broker has a record for each stream, and a node a copy of the cluster's. */
-    private static Catalog stored(StoreView store) {
-        byte[] ofCluster = CatalogVersion.KEY.getBytes(StandardCharsets.UTF_8);
-        List<CatalogRecord> records = new ArrayList<>();
-        store.forEach(
-                Store.Kind.META,
-                (key, value) -> {
-                    if (Arrays.equals(key, ofCluster)) {
-                        records.addAll(
-                                CatalogVersion.decode(new String(value, StandardCharsets.UTF_8))
-                                        .records());
-                    } else {
-                        CatalogRecord.read(key, value).ifPresent(records::add);
-                    }
-                });
-        return new Catalog(
-                records.stream()
-                        .filter(each -> !each.deleted())
-                        .map(CatalogRecord::stream)
-                        .toList());
     }
 }

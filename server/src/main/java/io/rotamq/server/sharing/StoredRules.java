@@ -120,6 +120,11 @@ public final class StoredRules {
         return batch.u32(bytes.length).bytes(bytes);
     }
 
+    /** Decodes the value of an entry of the kind RULE. */
+    public static SharingRule rule(byte[] value) {
+        return read(value).rule();
+    }
+
     private static Ranked read(byte[] value) {
         ByteBuffer in = ByteBuffer.wrap(value);
         try {

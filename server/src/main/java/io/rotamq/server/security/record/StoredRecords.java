@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Keeps the access records in the node's store, and so in its replicas and backups. Changes are
  * written on a thread of its own, because the store may make a writer wait. Thread-safe.
  */
-final class StoredRecords implements AutoCloseable {
+public final class StoredRecords implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoredRecords.class);
     private static final byte[] PREFIX = "access/".getBytes(UTF_8);
     private static final int BATCH_BYTES = 1 << 20;
@@ -49,17 +50,22 @@ final class StoredRecords implements AutoCloseable {
     StoredRecords(AccessRecords records, Store store) {
         this.records = records;
         this.store = store;
+        List<AccessRecord> stored = read(visitor -> store.forEach(Store.Kind.META, visitor));
+        records.merge(stored);
+        records.listen((changed, _) -> changed(changed));
+        changed(stored.stream().filter(record -> records.current(record) == null).toList());
+    }
+
+    /** The records among the entries of the kind META. */
+    public static List<AccessRecord> read(Consumer<Store.Visitor> entries) {
         List<AccessRecord> stored = new ArrayList<>();
-        store.forEach(
-                Store.Kind.META,
+        entries.accept(
                 (key, value) -> {
                     if (Arrays.mismatch(key, PREFIX) == PREFIX.length) {
                         stored.add(read(key, value));
                     }
                 });
-        records.merge(stored);
-        records.listen((changed, _) -> changed(changed));
-        changed(stored.stream().filter(record -> records.current(record) == null).toList());
+        return stored;
     }
 
     private static AccessRecord read(byte[] key, byte[] value) {

@@ -1,0 +1,99 @@
+package io.rotamq.server.doctor;
+
+import static io.rotamq.server.doctor.UpgradeStep.step;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The upgrade steps for what calls the commands or the API, and for backups. */
+final class ScriptSteps {
+    static final List<UpgradeStep> ALL =
+            List.of(
+                    step(
+                            "discard",
+                            "Have a script that deletes streams or groups, lowers their limits or"
+                                    + " changes a group",
+                            """
+                            Add `--discard`, or `discard=true` to the query, where that may remove
+                            messages. It is now also needed for dead letters and kept jobs, in
+                            `streams delete` and `update`, `groups delete` and `set`, and `apply`
+                            """),
+                    step(
+                            "confirmations",
+                            "Run commands that skip, discard, cancel or delete from a script on a"
+                                    + " terminal",
+                            """
+                            Add `--yes` to `groups jobs --skip all`, `dead-letters --discard all`,
+                            `delayed cancel`, `clients delete` and `streams purge`, or they show a
+                            count and ask
+                            """),
+                    step(
+                            "shorter-bans",
+                            "Shorten a ban by banning again",
+                            "Run `rotamq clients unban` first"),
+                    step(
+                                    "cold-tier",
+                                    "Have a cold tier without `storage.cold.delete-delay`",
+                                    """
+                                    Deleted objects now stay for a week, which also delays the
+                                    erasure of personal data. Allow room for them, or set the delay
+                                    to `0s`
+                                    """)
+                            .shownBy(node -> coldTier(node.settings())),
+                    step(
+                                    "incomplete-backups",
+                                    "Take a cluster's backups from a script",
+                                    """
+                                    Expect status 1, or 503 from the API, for a backup that may lack
+                                    messages. The copy is kept. The answer no longer has `warnings`
+                                    """)
+                            .onlyIf(node -> node.settings().isOn("cluster.enabled")),
+                    step(
+                            "old-routes",
+                            "Call `/publish`, `/backup`, `/cluster` or `/sharing/rules` without"
+                                    + " `/api/v1`",
+                            """
+                            Put `/api/v1` before the path. 1.2.0 answers there too, so you can do
+                            that before the upgrade
+                            """),
+                    step(
+                            "group-listings",
+                            "Call `GET /groups` without `/api/v1`, or read the `--json` of `groups"
+                                    + " list` or `groups show`",
+                            """
+                            Use `/api/v1/groups` and `/api/v1/group`, whose answers the commands now
+                            print. The figures cover all nodes, the list is in `items`, and
+                            `owner-shard` and `cursor` are gone. Remove the flag `--all-nodes`
+                            """),
+                    step(
+                            "old-commands",
+                            "Use `rotamq sharing`, or `rotamq streams update-subscription`, `seek`,"
+                                    + " `pause`, `resume` or `redrive`",
+                            """
+                            Use `rotamq groups show`, `set`, `reset`, `seek`, `pause`, `resume` and
+                            `dead-letters --redrive all`
+                            """),
+                    step(
+                            "subscription-routes",
+                            "Send `PATCH` to `/api/v1/streams/STREAM/subscriptions/SHARE`, or use a"
+                                    + " route below it",
+                            """
+                            Use `/api/v1/group?share=SHARE` and the routes below it. `/redrive` is
+                            `/group/dead-letters/redrive` with `{"all": true}`
+                            """),
+                    step(
+                            "waiting-field",
+                            "Read a group's `waiting.dropping-oldest` from the API",
+                            "Read `waiting.slow-limit-reached`"));
+
+    private ScriptSteps() {}
+
+    private static Stream<String> coldTier(WrittenSettings settings) {
+        return Stream.of("storage.cold.directory", "storage.cold.s3.bucket")
+                .filter(
+                        key ->
+                                settings.hasAny(key)
+                                        && !settings.isWritten("storage.cold.delete-delay"))
+                .map(settings::describe);
+    }
+}

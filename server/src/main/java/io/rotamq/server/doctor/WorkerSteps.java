@@ -1,0 +1,59 @@
+package io.rotamq.server.doctor;
+
+import static io.rotamq.server.doctor.UpgradeStep.step;
+
+import java.util.List;
+
+/** The upgrade steps for the runner and the packages, whose options no broker's files show. */
+final class WorkerSteps {
+    static final List<UpgradeStep> ALL =
+            List.of(
+                    step(
+                            "http-redirects",
+                            "Have a service that answers `rotamq work --http` with 303",
+                            "Answer with 2xx. Every redirect now pauses the runner"),
+                    step(
+                            "replies",
+                            "Use `--reply`, or `reply` in a package",
+                            """
+                            Allow the worker to publish to its Response Topics. A job whose reply is
+                            refused is retried, or under `failover` and `exclusive` becomes a dead
+                            letter
+                            """),
+                    step(
+                            "handler-results",
+                            "Have a Python or Node.js handler that returns an error or a generator,"
+                                    + " or takes a callback",
+                            """
+                            Take only the job, do its work, and return something else. Such a job now
+                            fails, and a Node.js handler with a second parameter is refused
+                            """),
+                    step(
+                            "kafka-time",
+                            "Read a job's time from the timestamp of Kafka's records",
+                            "Read the header `rotamq-time`, or give `--kafka-timestamp stored`"),
+                    step(
+                                    "one-database",
+                                    "Run `rotamq work --database` with several databases for one"
+                                            + " group",
+                                    """
+                                    Give the runners one database, or key filters that do not
+                                    overlap. The first database that joins after the upgrade keeps
+                                    the group, and others are refused. To move to a new one, give
+                                    `--replace-database ID`
+                                    """)
+                            .onlyIf(Installation::hasDurableGroups),
+                    step(
+                                    "stream-ids",
+                                    "Expect a job's `stream-id` to be its stream's `id`, or to stay"
+                                            + " the same",
+                                    """
+                                    Treat it as opaque. It differs by partition, and changes for new
+                                    jobs at each start of the broker or change of leader. Stored jobs
+                                    keep their ids. Checkpoints get a row for each key and
+                                    `stream-id`
+                                    """)
+                            .onlyIf(Installation::hasDurableGroups));
+
+    private WorkerSteps() {}
+}
