@@ -64,6 +64,7 @@ final class ApiSurface {
             GET /api/v1/streams/s/subscriptions
             GET /api/v1/streams/s/subscriptions/d
             PATCH /api/v1/streams/s/subscriptions/d {"max-attempts":3,"dead-letter-topic":"dead"}
+            PATCH /api/v1/group?share=d {"max-attempts":3,"dead-letter-topic":"dead"}
             POST /api/v1/streams/s/subscriptions/d/pause
             POST /api/v1/streams/s/subscriptions/d/seek {"to":"earliest","partition":0}
             POST /api/v1/streams/s/subscriptions/d/resume

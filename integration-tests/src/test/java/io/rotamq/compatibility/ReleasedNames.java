@@ -32,7 +32,13 @@ final class ReleasedNames {
 
     /** Additions are free. */
     static void assertKept(String list, Set<String> current) throws IOException {
-        assertKept(list, current::contains);
+        // A field that was null has no type in the list.
+        assertKept(
+                list,
+                line ->
+                        current.contains(line)
+                                || (line.startsWith("json ")
+                                        && current.stream().anyMatch(each -> each.startsWith(line + " "))));
     }
 
     static void assertKept(String list, Predicate<String> holds) throws IOException {

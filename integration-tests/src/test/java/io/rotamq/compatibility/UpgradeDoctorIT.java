@@ -63,9 +63,7 @@ class UpgradeDoctorIT {
                     doctor(directory.resolve("conf"), data(node), "--set=cluster.node=" + node);
 
             assertThat(steps.apply())
-                    .containsEntry("on-reject", "the group audit")
-                    .containsKey("dead-letters")
-                    .doesNotContainKeys("admin-host", "admin-token", "plaintext-cluster");
+                    .containsOnlyKeys("dead-letters");
             assertThat(steps.unknown()).contains("group-rules", "incomplete-backups");
         }
         assertThat(files()).isEqualTo(before);

@@ -152,6 +152,7 @@ public final class Broker implements RunningBroker {
             }
             Broker broker = start(configuration, clock, security, access, opener, admin);
             broker.services = services;
+            ReleaseMark.write(configuration);
             return broker;
         } catch (StartException | RuntimeException e) {
             if (admin != null) {
@@ -234,7 +235,6 @@ public final class Broker implements RunningBroker {
             broker.stop();
             throw e;
         }
-        ReleaseMark.write(configuration);
         broker.phase = Phase.READY;
         return broker;
     }
