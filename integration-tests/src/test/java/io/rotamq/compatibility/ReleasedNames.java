@@ -38,7 +38,8 @@ final class ReleasedNames {
                 line ->
                         current.contains(line)
                                 || (line.startsWith("json ")
-                                        && current.stream().anyMatch(each -> each.startsWith(line + " "))));
+                                        && current.stream()
+                                                .anyMatch(each -> each.startsWith(line + " "))));
     }
 
     static void assertKept(String list, Predicate<String> holds) throws IOException {

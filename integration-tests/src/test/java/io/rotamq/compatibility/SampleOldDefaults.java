@@ -139,8 +139,8 @@ final class SampleOldDefaults {
 
     private void assertBacklogs() throws IOException {
         // The stored subscriptions of these two could finish jobs in 1.2.0.
-        broker.process().client(persistent("at-most-once")).ping();
-        broker.process().client(reader()).ping();
+        broker.process().client(persistent("at-most-once"));
+        broker.process().client(reader());
         for (String group : GROUPS) {
             assertBacklog(group);
         }

@@ -62,8 +62,7 @@ class UpgradeDoctorIT {
             Steps steps =
                     doctor(directory.resolve("conf"), data(node), "--set=cluster.node=" + node);
 
-            assertThat(steps.apply())
-                    .containsOnlyKeys("dead-letters");
+            assertThat(steps.apply()).containsOnlyKeys("dead-letters");
             assertThat(steps.unknown()).contains("group-rules", "incomplete-backups");
         }
         assertThat(files()).isEqualTo(before);

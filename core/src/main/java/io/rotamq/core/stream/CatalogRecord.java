@@ -162,7 +162,8 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
     }
 
     /** An identifier is that of the stream or of one of its subscriptions. */
-    private static StreamDefinition withExtensions(StreamDefinition base, ByteBuffer in) {
+    private static StreamDefinition withExtensions(
+            StreamDefinition base, ByteBuffer in, boolean asStored) {
         StreamDefinition stream = base;
         Set<Long> meant = new HashSet<>();
         while (in.hasRemaining()) {
@@ -182,7 +183,7 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
                 stream = stream.with(stream.slots().decode(name, value));
             }
         }
-        return FormerDefaults.replace(stream, meant);
+        return asStored ? stream : FormerDefaults.replace(stream, meant);
     }
 
     private static SubscriptionDefinition extended(
@@ -257,6 +258,11 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
         return read(PREFIX.getBytes(UTF_8), value).orElseThrow();
     }
 
+    /** The same with the {@link FormerDefaults} that it has, to tell what an upgrade changes. */
+    public static CatalogRecord decodeAsStored(byte[] value) {
+        return read(PREFIX.getBytes(UTF_8), value, true).orElseThrow();
+    }
+
     public static Batch erase(StreamDefinition stream) {
         return new Batch().delete(Store.Kind.META).utf8(PREFIX + stream.id()).end();
     }
@@ -267,6 +273,10 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
      * @throws StoreException if it is damaged or of a newer format
      */
     public static Optional<CatalogRecord> read(byte[] key, byte[] value) {
+        return read(key, value, false);
+    }
+
+    private static Optional<CatalogRecord> read(byte[] key, byte[] value, boolean asStored) {
         String name = new String(key, UTF_8);
         if (!name.startsWith(PREFIX)) {
             return Optional.empty();
@@ -297,7 +307,8 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
                                                     flag(in)),
                                             flag(in),
                                             list(in, CatalogRecord::subscription)),
-                                    in),
+                                    in,
+                                    asStored),
                             deleted));
         } catch (BufferUnderflowException
                 | IndexOutOfBoundsException

@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * What the upgrade steps ask of a node's store. Every node of a cluster has a copy of the streams,
@@ -52,7 +53,7 @@ final class StoredState {
         StoredState state = new StoredState();
         try (StoreView store = StoreView.open(directory)) {
             UnpackedLibraries.delete();
-            state.catalog = catalog(store);
+            state.catalog = catalog(store, CatalogRecord::decodeAsStored);
             state.readSessions(store);
             state.access.merge(StoredRecords.read(visitor -> store.forEach(Kind.META, visitor)));
             store.forEach(Kind.RULE, (_, value) -> state.sharingRules.add(StoredRules.rule(value)));
@@ -62,16 +63,17 @@ final class StoredState {
     }
 
     /** A standalone broker has a record for each stream, and a node a copy of the cluster's. */
-    static Catalog catalog(StoreView store) {
+    static Catalog catalog(StoreView store, Function<byte[], CatalogRecord> decoder) {
         byte[] ofCluster = CatalogVersion.KEY.getBytes(UTF_8);
         List<CatalogRecord> records = new ArrayList<>();
         store.forEach(
                 Kind.META,
                 (key, value) -> {
                     if (Arrays.equals(key, ofCluster)) {
-                        records.addAll(CatalogVersion.decode(new String(value, UTF_8)).records());
-                    } else {
-                        CatalogRecord.read(key, value).ifPresent(records::add);
+                        String text = new String(value, UTF_8);
+                        records.addAll(CatalogVersion.decode(text, decoder).records());
+                    } else if (CatalogRecord.read(key, value).isPresent()) {
+                        records.add(decoder.apply(value));
                     }
                 });
         return new Catalog(

@@ -2,6 +2,7 @@ package io.rotamq.server.doctor;
 
 import io.rotamq.config.settings.Configuration;
 import io.rotamq.core.port.StoreException;
+import io.rotamq.core.stream.CatalogRecord;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.formats.jni.UnpackedLibraries;
@@ -30,7 +31,8 @@ public final class StreamChecks {
         }
         try (StoreView store = StoreView.open(configuration.storeDirectory())) {
             UnpackedLibraries.delete();
-            List<Finding> findings = compare(declared, StoredState.catalog(store));
+            List<Finding> findings =
+                    compare(declared, StoredState.catalog(store, CatalogRecord::decode));
             return findings.isEmpty()
                     ? List.of(Finding.ok(CHECK, "those of the configuration fit the stored ones"))
                     : findings;

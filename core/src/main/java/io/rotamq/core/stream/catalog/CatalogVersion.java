@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /**
  * All definitions of a cluster as one value, so that a compare-and-set keeps the rules between
@@ -52,16 +53,17 @@ public record CatalogVersion(long origin, long number, long lastId, List<Catalog
 
     /** Throws {@link StoreException} if the text is damaged or of a newer format. */
     public static CatalogVersion decode(String text) {
+        return decode(text, CatalogRecord::decode);
+    }
+
+    public static CatalogVersion decode(String text, Function<byte[], CatalogRecord> record) {
         try {
             Decoder in = new Decoder(Base64.getDecoder().decode(text));
             if (in.number() != FORMAT) {
                 throw new StoreException("the entry " + KEY + " has a newer format");
             }
             return new CatalogVersion(
-                    in.number(),
-                    in.number(),
-                    in.number(),
-                    in.list(() -> CatalogRecord.decode(in.bytes())));
+                    in.number(), in.number(), in.number(), in.list(() -> record.apply(in.bytes())));
         } catch (IllegalArgumentException e) {
             throw new StoreException("the entry " + KEY + " is damaged", e);
         }
