@@ -65,6 +65,7 @@ class DashboardBrowserIT {
                                 "admin.tokens-file=" + tokens,
                                 "tls.ca.certificate=" + certificate,
                                 "tls.ca.private-key=" + key,
+                                "subscriptions.overlap=merge",
                                 "sys.interval=0s")
                         .map(Assignment::set)
                         .toList();

@@ -15,6 +15,7 @@ import io.rotamq.config.lint.Problem;
 import io.rotamq.config.settings.StreamOption;
 import io.rotamq.config.settings.StreamOptionViews;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.DelayedStream;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -208,7 +209,7 @@ public final class StreamRoutes implements ApiModule {
         String name = name(request);
         return Consent.of(request)
                 .run(
-                        () -> losses(copy -> copy.delete(name)),
+                        () -> lossesOfDeleting(name),
                         () -> Map.of("deleted", name, "dropped", streams.delete(name)));
     }
 
@@ -225,6 +226,13 @@ public final class StreamRoutes implements ApiModule {
                                         group.toString(),
                                         "dropped",
                                         streams.unsubscribe(name, group)));
+    }
+
+    /** The stream of delayed messages has no dry run, and can be deleted only when it is empty. */
+    private List<Loss> lossesOfDeleting(String name) throws StreamException {
+        return DelayedStream.isIt(streams.definition(name))
+                ? List.of()
+                : losses(copy -> copy.delete(name));
     }
 
     private List<Loss> losses(Trial trial) throws StreamException {
