@@ -360,6 +360,9 @@ final class ModelClient {
                             keepAlive > 0 && simulation.now - on.lastReceived >= keepAlive * 1_500L,
                             "not silent for long: %s",
                             on);
+            case QUOTA_EXCEEDED ->
+                    simulation.check(
+                            simulation.scenario.isShortOfMemory(), "ended with room left: %s", on);
             default -> simulation.check(false, "disconnected: %s", code);
         }
     }

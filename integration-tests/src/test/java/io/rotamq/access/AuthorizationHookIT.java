@@ -236,11 +236,10 @@ class AuthorizationHookIT {
         owner.leave();
         writer.publish("private", "two", 1);
 
-        RawClient other =
-                broker.client(
-                        ConnectPacket.v5("shared").lasting(60).resume().credentials("eve", "x"));
+        ConnectPacket other = ConnectPacket.v5("shared").lasting(60).resume();
 
-        other.expectNothingFrom(writer);
+        assertThat(broker.login(other.credentials("eve", "x"))).isEqualTo(0x85);
+        assertThat(broker.client(other.credentials("ann", "x")).receive().text()).isEqualTo("two");
     }
 
     @Test

@@ -150,7 +150,7 @@ class LoginHookIT {
         configure(
                 "security.http.login: {headers: ['X-Password: ${password}', 'connection:"
                         + " keep-alive'], body: '{\"n\": {\"p\": \"<${password}>\"}}'}");
-        broker.client(ConnectPacket.v5("c").credentials("a/b?c#d", AWKWARD));
+        broker.client(ConnectPacket.v5("in-url").credentials("a/b?c#d", AWKWARD));
 
         Request request = service.requests.getFirst();
         assertThat(request.uri()).hasToString("/login/a%2Fb%3Fc%23d");
@@ -293,7 +293,7 @@ class LoginHookIT {
                 "security.http.login: {headers: ['Content-Type:"
                     + " application/x-www-form-urlencoded'], body: '{\"u\": \"${username}\", \"p\":"
                     + " \"${password}\"}'}");
-        broker.client(ConnectPacket.v5("c").credentials("a+b", AWKWARD));
+        broker.client(ConnectPacket.v5("in-form").credentials("a+b", AWKWARD));
 
         Request request = service.requests.getFirst();
         assertThat(request.headers().get("Content-Type"))

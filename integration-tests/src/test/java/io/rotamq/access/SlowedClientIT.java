@@ -68,6 +68,11 @@ class SlowedClientIT {
         return reader;
     }
 
+    /** The CONNACK is not awaited, since it waits for the user's rate. */
+    private static void takeOver(String id) {
+        broker.open().send(ConnectPacket.v5(id).credentials("stuck", "x"));
+    }
+
     private static ConnectPacket stuck(String id) {
         return ConnectPacket.v5(id).credentials("stuck", "x").will(WillMessage.of(id, "will"));
     }
@@ -217,11 +222,11 @@ class SlowedClientIT {
         awaitUnread(socket, bytes -> count == 67 ? bytes > 0 : bytes == 0);
 
         switch (end) {
-            case "takeover" -> broker.client(ConnectPacket.v5(id));
+            case "takeover" -> takeOver(id);
             case "kick" -> broker.run("clients disconnect " + id);
             case "close" -> {
                 writer.finishSending();
-                broker.client(ConnectPacket.v5(id));
+                takeOver(id);
             }
             default -> tcp.reset();
         }

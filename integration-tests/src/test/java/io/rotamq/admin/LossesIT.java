@@ -84,7 +84,7 @@ class LossesIT {
 
     @Test
     void theLargestClientsAreNamedAsTextAndTheRestSummed() {
-        try (ApiBroker api = new ApiBroker()) {
+        try (ApiBroker api = new ApiBroker("mqtt.control-characters=allow")) {
             lose(api, "\033[2J", "first", 3);
             for (int i = 0; i < 8; i++) {
                 lose(api, "device-" + i, "to/" + i, 1);

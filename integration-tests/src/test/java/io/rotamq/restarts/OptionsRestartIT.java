@@ -73,9 +73,9 @@ class OptionsRestartIT extends Restarted {
         publish(topic + "/a", List.of("queued"), 2);
         restart();
         RawClient s = back(lasting("s"));
-        Received delivery = s.receive();
-        assertThat(delivery.qos()).isEqualTo(2);
-        assertThat(delivery.identifiers()).containsExactlyInAnyOrder(11L, 22L);
+        assertThat(s.receive(2))
+                .map(copy -> "QoS " + copy.qos() + " " + copy.identifiers())
+                .containsExactlyInAnyOrder("QoS 1 [11]", "QoS 2 [22]");
         s.unsubscribe(topic + "/+");
         publish(topic + "/a", List.of("live"), 2);
         assertThat(s.receive().identifiers()).containsExactly(22L);

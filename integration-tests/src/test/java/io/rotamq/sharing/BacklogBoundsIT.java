@@ -147,7 +147,7 @@ class BacklogBoundsIT {
     }
 
     @Test
-    @DisplayName("reject_new: MQTT 5 publishers are told 0x97, older ones cannot be")
+    @DisplayName("reject_new: MQTT 5 publishers are told 0x97, older ones are disconnected")
     void rejectNewTellsThePublisher() {
         try (TestBroker broker = broker("reject_new", 100, "30s");
                 RawClient publisher = broker.v5();
@@ -157,7 +157,7 @@ class BacklogBoundsIT {
             Payloads.publish(publisher, topic, Payloads.of("p", 100), 1);
             assertThat(publisher.publish(topic, "refused", 1).code()).isEqualTo(0x97);
             assertThat(publisher.publish(topic, "refused", 2).code()).isEqualTo(0x97);
-            older.publish(topic, "acknowledged and counted", 1);
+            older.send(PublishPacket.of(topic, "refused").qos(1, 1)).expectClosed();
             assertThat(broker.dropped(DropReason.BACKLOG_REJECTED)).isEqualTo(3);
 
             RawClient back = broker.client(ConnectPacket.v5(id).lasting(600));
