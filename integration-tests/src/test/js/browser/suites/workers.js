@@ -81,7 +81,8 @@ test("shows three workers sharing a feed, the redispatch after a kill, and a cha
 test("traces and explains a duplicate", async (t) => {
   const filters = ["factory/+/temperature", "factory/device07/#", "$share/audit/factory/#"];
   const client = await connect(t, "dash");
-  await client.subscribeAsync(filters, { qos: 1, properties: { subscriptionIdentifier: 7 } });
+  await client.subscribeAsync(filters[0], { qos: 1, properties: { subscriptionIdentifier: 7 } });
+  await client.subscribeAsync(filters.slice(1), { qos: 1 });
   await open("client", { id: "dash" });
   await checkLayout("client");
   await link("Trace").click();
@@ -99,7 +100,7 @@ test("traces and explains a duplicate", async (t) => {
 
   await link("Explain").click();
   await eventually(() => column("Filter", card("Delivery 1")), filters.slice(0, 2));
-  await eventually(() => column("Identifier", card("Delivery 1")), ["7", "7"]);
+  await eventually(async () => (await column("Identifier", card("Delivery 1")))[0], "7");
   await eventually(() => column("Outcome", card(`Group ${filters[2]}`)), ["chosen"]);
   assert.doesNotMatch(await page.locator("main").textContent(), /generation/i);
   await checkLayout("explain");

@@ -201,7 +201,9 @@ class DelayedCommandIT {
             full.v4().send(PublishPacket.of("$delayed/600/a", "refused").qos(1, 1)).expectClosed();
             full.v4().publish("$delayed/600/a", "dropped", 0);
             full.awaitDropped(DropReason.STREAM_LIMIT, 3);
-            full.v4().send(PublishPacket.of("$delayed/later/a", "malformed").qos(1, 1)).expectClosed();
+            full.v4()
+                    .send(PublishPacket.of("$delayed/later/a", "malformed").qos(1, 1))
+                    .expectClosed();
             full.awaitDropped(DropReason.NOT_DELAYED, 1);
 
             Received answer = volatileOnly.v5().publish("$delayed/600/a", "refused", 1);

@@ -163,7 +163,9 @@ class StreamsFileIT {
     @Test
     void theAclAndTheStreamDecideWhoMayConsumeAndDeclare() throws Exception {
         StreamOperator operator =
-                restart(StreamOperator.example("yaml") + "security.acl: [{topic: orders/%c}, {topic: $share/own/#}]");
+                restart(
+                        StreamOperator.example("yaml")
+                                + "security.acl: [{topic: orders/%c}, {topic: $share/own/#}]");
         try (RawClient client = client("c")) {
             assertThat(client.trySubscribe(SubscribePacket.id(1).filter(GROUP, 1)).code())
                     .isEqualTo(0x87);
