@@ -84,6 +84,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/group-share"
         - $ref: "#/components/parameters/group-filter"
+        - $ref: "#/components/parameters/discard"
       requestBody:
         required: false
         content: {application/json: {schema: {$ref: "#/components/schemas/MakeDurable"}}}

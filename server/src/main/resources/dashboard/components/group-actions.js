@@ -95,10 +95,12 @@ function makeDurableButton(group, page) {
       "A stream will store this group's messages, also while no worker runs. Workers stay connected, and the " +
       "present backlog moves into the stream. Every field is optional.",
     fields: () => optionFields(options, blank),
-    async run(values) {
+    count: (values) =>
+      forecast("POST", "/group/make-durable", { query: groupId(group), body: changedOptions(options, blank, values) }),
+    async run(values, _, discard) {
       const body = changedOptions(options, blank, values);
       /** @type {{ moving?: string }} */
-      const { moving } = await change("POST", "/group/make-durable", { query: groupId(group), body });
+      const { moving } = await change("POST", "/group/make-durable", { query: { ...groupId(group), discard }, body });
       page.refresh();
       return moving ? `${moving}.` : "The group is durable.";
     },

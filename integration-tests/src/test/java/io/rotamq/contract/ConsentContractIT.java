@@ -29,7 +29,9 @@ class ConsentContractIT extends GroupContract {
                     group.publish(jobs("new", 5));
                     awaitBacklog(group, 12);
 
-                    JsonNode purged = group.brokers.call(1, "DELETE", path + counted.path("confirm").asString(), null);
+                    JsonNode purged =
+                            group.brokers.call(
+                                    1, "DELETE", path + counted.path("confirm").asString(), null);
 
                     assertThat(purged.path("purged").asLong()).isEqualTo(7);
                     Worker worker = group.worker(_ -> ACKNOWLEDGE);
@@ -44,20 +46,51 @@ class ConsentContractIT extends GroupContract {
         return forEach(
                 type -> type == GroupType.DURABLE_KEY_SHARED,
                 group -> {
-                    group.brokers.call(0, "POST", "/api/v1/groups",
-                            Map.of("share", group.name, "filter", group.name + "/#", "key", "topic", "partitions", 3, "keep", "7d"));
+                    group.brokers.call(
+                            0,
+                            "POST",
+                            "/api/v1/groups",
+                            Map.of(
+                                    "share",
+                                    group.name,
+                                    "filter",
+                                    group.name + "/#",
+                                    "key",
+                                    "topic",
+                                    "partitions",
+                                    3,
+                                    "keep",
+                                    "7d"));
                     group.worker(_ -> ACKNOWLEDGE);
                     group.publish(jobs("job", 9));
                     group.awaitFinished();
                     String path = "/api/v1/group?share=" + group.name;
 
-                    assertThat(group.brokers.send(1, "PATCH", path, Map.of("keep", "0")).body()).contains("9 finished jobs");
-                    assertThat(group.brokers.send(2, "PATCH", path, Map.of("key", "client-id")).body()).contains("the replay of 9 finished jobs");
-                    assertThat(group.brokers.send(0, "DELETE", "/api/v1/streams/" + group.name, null).body()).contains("9 finished jobs");
-                    JsonNode counted = group.brokers.call(1, "DELETE", path + "&discard=count", null);
+                    assertThat(group.brokers.send(1, "PATCH", path, Map.of("keep", "0")).body())
+                            .contains("9 finished jobs");
+                    assertThat(
+                                    group.brokers
+                                            .send(2, "PATCH", path, Map.of("key", "client-id"))
+                                            .body())
+                            .contains("the replay of 9 finished jobs");
+                    assertThat(
+                                    group.brokers
+                                            .send(
+                                                    0,
+                                                    "DELETE",
+                                                    "/api/v1/streams/" + group.name,
+                                                    null)
+                                            .body())
+                            .contains("9 finished jobs");
+                    JsonNode counted =
+                            group.brokers.call(1, "DELETE", path + "&discard=count", null);
 
                     assertThat(counted.path("question").asString()).contains("9 finished jobs");
-                    group.brokers.call(2, "DELETE", path + "&discard=" + counted.path("confirm").asString(), null);
+                    group.brokers.call(
+                            2,
+                            "DELETE",
+                            path + "&discard=" + counted.path("confirm").asString(),
+                            null);
                 });
     }
 

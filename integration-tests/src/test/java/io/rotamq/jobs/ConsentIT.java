@@ -129,6 +129,25 @@ class ConsentIT {
         api.awaitValue("/streams/" + group.name, "/messages", 3);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "groups set NAME --overflow drop_oldest --max-messages 10",
+                "groups make-durable NAME --max-bytes 1KiB"
+            })
+    void limitsThatAPlainBacklogExceedsNeedConsent(String command) {
+        TestGroup group = new TestGroup(api, "plain", "shared");
+        group.offlineWorker();
+        group.output("groups pause NAME");
+        group.publish(100, 1);
+        group.await("/waiting/messages", 100);
+
+        assertThat(refusal(group, command)).contains("unfinished jobs", "--discard");
+
+        assertThat(group.view().at("/waiting/messages").asLong()).isEqualTo(100);
+        group.output(command + " --discard");
+    }
+
     @Test
     void aNewKeySaysFirstThatKeptJobsCannotBeReplayed() {
         TestGroup group = withHistory();

@@ -1,6 +1,7 @@
 package io.rotamq.commands.group;
 
 import io.rotamq.commands.remote.AdminClient;
+import io.rotamq.commands.remote.DiscardOption;
 import io.rotamq.commands.remote.JsonApiCommand;
 import io.rotamq.commands.remote.OptionFlags;
 import io.rotamq.commands.terminal.CommandContext;
@@ -245,6 +246,8 @@ final class PoolCommands {
         @Option(names = "--dry-run", description = "Show what would be done, and change nothing.")
         private boolean dryRun;
 
+        @Mixin private DiscardOption discard = new DiscardOption();
+
         MakeDurable(CommandContext context) {
             super(context);
         }
@@ -259,7 +262,11 @@ final class PoolCommands {
             body.put("retention.max-age", maxAge);
             body.put("retention.max-bytes", maxBytes);
             body.put("dry-run", dryRun ? "true" : null);
-            print(postUntilMoved(broker, group.path("/make-durable")));
+            print(
+                    discard.send(
+                            consent ->
+                                    postUntilMoved(
+                                            broker, consent.addTo(group.path("/make-durable")))));
         }
 
         @Override

@@ -12,6 +12,7 @@ import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
+import io.rotamq.server.stream.CatalogLosses;
 import io.rotamq.server.stream.conversion.GroupConversion;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -75,7 +76,7 @@ record GroupCreation(Plan plan, AdminClient broker, Set<String> named) {
             shown.put("start", wanted.start());
         }
         List<String> details = new ArrayList<>(Change.lines(shown));
-        long excess = plain == null ? 0 : excess(plain.path("waiting"), limits);
+        long excess = plain == null ? 0 : CatalogLosses.excess(plain.path("waiting"), limits);
         if (excess > 0) {
             String jobs = "about " + excess + (excess == 1 ? " job" : " jobs");
             plan.lose(
@@ -157,17 +158,6 @@ record GroupCreation(Plan plan, AdminClient broker, Set<String> named) {
 
     private static String letters(String name) {
         return name.replaceAll("[._-]", "");
-    }
-
-    /** The jobs of a backlog that a stream has no room for. */
-    private static long excess(JsonNode backlog, Retention limits) {
-        long jobs = backlog.path("messages").asLong(0);
-        long bytes = backlog.path("bytes").asLong(0);
-        long room = limits.maxMessages() == 0 ? jobs : limits.maxMessages();
-        if (limits.maxBytes() > 0 && bytes > limits.maxBytes()) {
-            room = Math.min(room, (long) ((double) limits.maxBytes() / bytes * jobs));
-        }
-        return jobs - room;
     }
 
     /** Null if there is none. A plain group goes on where it is, with its backlog. */

@@ -5,6 +5,7 @@ import io.rotamq.api.deadletter.DeadLetterService;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
@@ -13,6 +14,7 @@ import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Counts what a change of streams and groups would destroy, by comparing the definitions before and
@@ -43,6 +45,17 @@ public final class CatalogLosses {
             }
         }
         return count.losses.stream().filter(each -> each.count() != 0).toList();
+    }
+
+    /** About how many jobs of a plain group are over these limits, given its {@code waiting}. */
+    public static long excess(JsonNode backlog, Retention limits) {
+        long jobs = backlog.path("messages").asLong(0);
+        long bytes = backlog.path("bytes").asLong(0);
+        long room = limits.maxMessages() == 0 ? jobs : limits.maxMessages();
+        if (limits.maxBytes() > 0 && bytes > limits.maxBytes()) {
+            room = Math.min(room, (long) ((double) limits.maxBytes() / bytes * jobs));
+        }
+        return jobs - room;
     }
 
     private void add(StreamDefinition stream, StreamDefinition real) throws StreamException {
