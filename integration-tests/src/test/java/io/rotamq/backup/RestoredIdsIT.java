@@ -4,6 +4,7 @@ import static io.rotamq.testkit.ApiBroker.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.server.cli.Cli;
+import io.rotamq.storage.integrity.DurableFiles;
 import io.rotamq.testkit.ApiBroker;
 import io.rotamq.worker.Worker;
 import io.rotamq.worker.client.HiveMqConnector;
@@ -11,11 +12,15 @@ import io.rotamq.worker.event.StreamPosition;
 import io.rotamq.worker.gate.Gate;
 import io.rotamq.worker.store.MemoryStore;
 import io.rotamq.worker.store.Transaction;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A worker's database outlives the broker's restores, and tells every job from every other. */
 class RestoredIdsIT {
@@ -70,7 +75,45 @@ class RestoredIdsIT {
                 .doesNotHaveDuplicates()
                 .map(StreamPosition::offset)
                 .containsExactly(0L, 1L, 1L, 1L, 2L);
-        assertThat(positions.get(4).streamId()).isEqualTo(positions.get(3).streamId());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void newJobsHaveNewIdsAfterASnapshotIsPutBack(boolean whileRunning) throws IOException {
+        try (ApiBroker original = start("data")) {
+            Cli.output("groups", "create", "pool", "jobs/#", "--admin", original.url());
+            original.client("device").publish("jobs/a", "in the snapshot", 1);
+            if (whileRunning) {
+                copy("data", "snapshot");
+            }
+        }
+        if (!whileRunning) {
+            copy("data", "snapshot");
+        }
+        try (ApiBroker original = start("data")) {
+            run(original, "lost");
+        }
+
+        for (String time : List.of("first", "second")) {
+            DurableFiles.delete(directory.resolve("data"));
+            copy("snapshot", "data");
+            try (ApiBroker putBack = start("data")) {
+                run(putBack, time);
+            }
+        }
+
+        assertThat(applied).containsExactly("in the snapshot", "lost", "first", "second");
+        assertThat(positions)
+                .doesNotHaveDuplicates()
+                .map(StreamPosition::offset)
+                .containsExactly(0L, 1L, 1L, 1L);
+    }
+
+    private void copy(String from, String to) throws IOException {
+        Path source = directory.resolve(from);
+        for (Path file : DurableFiles.walk(source).stream().sorted().toList()) {
+            Files.copy(file, directory.resolve(to).resolve(source.relativize(file)));
+        }
     }
 
     private ApiBroker start(String data) {

@@ -20,7 +20,7 @@ final class Output {
                     new Mask("work-\\p{XDigit}{16}", "WORKER"),
                     new Mask("\\(r\\p{XDigit}{12}\\)", "(ACCESS RULE)"),
                     // A job's id keeps its partition and offset.
-                    new Mask("\\b\\d{13}(-\\d+-\\d+)", "STREAM$1"),
+                    new Mask("\\b\\d{13,16}(-\\d+-\\d+)", "STREAM$1"),
                     // A failing job's attempts, how long it has been failing, and its next try.
                     new Mask(
                             "(?m)^(STREAM\\S+ \\S+) \\d+ \\d\\w+ (in \\w+|now|running)",

@@ -229,28 +229,6 @@ class ExactlyOnceIT {
     }
 
     @Test
-    void runnersWithSqliteFilesOfTheirOwnDoNotReplayEachOthersJobs() throws Exception {
-        String table = "CREATE TABLE job (serial INTEGER PRIMARY KEY, key TEXT, n INT)";
-        String insert = "INSERT INTO job (key, n) VALUES (:key, :payload->>'$')";
-        DatabasePool first =
-                new DatabasePool(broker, "jdbc:sqlite:" + directory.resolve("a.db").toUri())
-                        .execute(table)
-                        .create("key_shared");
-        DatabasePool second =
-                first.into("jdbc:sqlite:" + directory.resolve("b.db").toUri()).execute(table);
-
-        first.publish("a1", "b1");
-        first.drain(insert);
-        first.publish("b2");
-        second.drain(insert);
-        first.publish("a2");
-        first.drain(insert);
-
-        assertThat(first.jobs()).containsExactlyInAnyOrder("a1", "b1", "a2");
-        assertThat(second.jobs()).containsExactly("b2");
-    }
-
-    @Test
     void aKilledRunnerLeavesNoCopyOfSqliteInTheTemporaryFolder() throws Exception {
         String url = "jdbc:sqlite:" + directory.resolve("a.db").toUri();
         DatabasePool pool =

@@ -21,7 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Several runners with {@code --database}, in a group whose keys pass from one to another. */
 class NoAffinityDatabaseIT {
     private static final String KEYS = "abcde";
-    private static final String OTHER_DATABASE = "has another database or --checkpoint";
 
     @TempDir private static Path data;
     @AutoClose private static TestBroker broker;
@@ -99,8 +98,7 @@ class NoAffinityDatabaseIT {
             pool.awaitNoLag();
 
             assertOneRowEachInOrder(pool, 110);
-            assertThat(first.log() + second.log())
-                    .doesNotContain("gone back in time", OTHER_DATABASE);
+            assertThat(first.log() + second.log()).doesNotContain("gone back in time");
         }
     }
 
@@ -124,24 +122,7 @@ class NoAffinityDatabaseIT {
             assertOneRowEachInOrder(pool, 60);
             assertThat(first.log() + second.log() + third.log())
                     .contains("gone back in time")
-                    .doesNotContain(OTHER_DATABASE, "writing to a copy");
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"none", "hash"})
-    void runnersWithDatabasesOfTheirOwnSayThatTheyNeedAffinity(String affinity) throws Exception {
-        DatabasePool pool = pool(sqlite("first.db"));
-        DatabasePool other = withTable(pool.into(sqlite("second.db")));
-        pool.rotamq("groups", "set", pool.name, "--affinity", affinity);
-        try (RunningWork first = work(pool, "first");
-                RunningWork second = work(other, "second")) {
-            publish(pool, 0, 20);
-            pool.awaitNoLag();
-
-            assertThat(pool.jobs().size() + other.jobs().size()).isEqualTo(20 * KEYS.length());
-            assertThat((first.log() + second.log()).contains(OTHER_DATABASE))
-                    .isEqualTo(affinity.equals("none"));
+                    .doesNotContain("writing to a copy");
         }
     }
 }

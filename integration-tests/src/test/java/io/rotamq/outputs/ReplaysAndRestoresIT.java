@@ -14,7 +14,9 @@ import io.rotamq.workers.runner.RunningWork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -149,19 +151,77 @@ class ReplaysAndRestoresIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"failover", "key_shared"})
-    void runnersWithDatabasesOfTheirOwnDoNotReplayEachOthersJobs(String type) throws Exception {
-        DatabasePool first = pool().create(type);
-        DatabasePool second = first.into(Postgres.shared().newSchema()).execute(TABLE);
+    void aSeekToJobsFromBeforeARestartAppliesNoneAfterLaterOnes(String type) throws Exception {
+        DatabasePool pool;
+        try (TestBroker first = ExactlyOnceIT.administered(directory)) {
+            pool = new DatabasePool(first, Postgres.shared().newSchema()).execute(TABLE);
+            pool.create(type).publish(jobs(0, 6));
+            pool.rotamq("groups", "seek", pool.name, "latest");
+        }
+        try (TestBroker second = ExactlyOnceIT.administered(directory)) {
+            pool = pool.at(second.port(), second.admin());
+            pool.publish(jobs(6, 12));
+            pool.drain(INSERT);
 
-        first.publish("a1", "b1");
-        first.drain(INSERT);
-        first.publish("b2");
-        second.drain(INSERT);
-        first.publish("a2");
-        first.drain(INSERT);
+            pool.rotamq("groups", "seek", pool.name, "earliest");
 
-        assertThat(first.jobs()).containsExactlyInAnyOrder("a1", "b1", "a2");
-        assertThat(second.jobs()).containsExactly("b2");
+            assertThat(pool.drain(INSERT)).contains("skipped 6 jobs", "never applied");
+            assertThat(pool.jobs()).containsExactlyInAnyOrder(jobs(6, 12));
+            assertThat(pool.deadLetters()).hasSize(6);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"failover", "key_shared"})
+    void aDatabaseFromBeforeARestartIsReplayedFromWhereItEnds(String type) throws Exception {
+        DatabasePool pool;
+        try (TestBroker first = ExactlyOnceIT.administered(directory)) {
+            pool = new DatabasePool(first, Postgres.shared().newSchema()).execute(TABLE);
+            pool.create(type).publish(jobs(0, 30));
+            pool.drain(INSERT);
+            pool.publish(jobs(30, 31));
+            pool.drain(INSERT);
+            pool.saveDatabase();
+            pool.publish(jobs(31, 40));
+        }
+        try (TestBroker second = ExactlyOnceIT.administered(directory)) {
+            pool = pool.at(second.port(), second.admin());
+            pool.publish(jobs(40, 50));
+            pool.drain(INSERT);
+            pool.restoreDatabase();
+            pool.publish(jobs(50, 51));
+
+            assertThat(pool.drain(INSERT)).containsPattern("from offset 3[01]\\b");
+
+            assertThat(pool.jobs()).containsExactlyInAnyOrder(jobs(0, 51));
+            assertThat(pool.deadLetters()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"failover", "key_shared"})
+    void restartsOfTheBrokerAddNoCheckpoints(String type) throws Exception {
+        DatabasePool pool = null;
+        List<List<String>> rows = new ArrayList<>();
+        for (int start = 0; start < 3; start++) {
+            try (TestBroker restarted = ExactlyOnceIT.administered(directory)) {
+                pool =
+                        pool == null
+                                ? new DatabasePool(restarted, Postgres.shared().newSchema())
+                                        .execute(TABLE)
+                                        .create(type)
+                                : pool.at(restarted.port(), restarted.admin());
+                pool.rotamq("groups", "seek", pool.name, "earliest");
+                pool.publish(jobs(6 * start, 6 * start + 6));
+                pool.drain(INSERT);
+
+                assertThat(pool.jobs()).containsExactlyInAnyOrder(jobs(0, 6 * start + 6));
+                rows.add(
+                        pool.column(
+                                "SELECT device || generation FROM rotamq_checkpoint ORDER BY 1"));
+            }
+        }
+        assertThat(rows).containsOnly(rows.getFirst());
     }
 
     /** As a dump that is restored in another place. */
@@ -302,8 +362,7 @@ class ReplaysAndRestoresIT {
             other.publish(jobs(60, 70));
             one.publish(jobs(70, 100));
             one.drain(INSERT);
-            assertThat(other.refusal(INSERT)).contains("one copy of a data directory");
-            other.drain(INSERT, "--checkpoint=other");
+            other.drain(INSERT);
             assertThat(pool.jobs()).containsExactlyInAnyOrder(jobs(0, 100));
         }
     }
@@ -332,11 +391,8 @@ class ReplaysAndRestoresIT {
         }
         try (TestBroker second = ExactlyOnceIT.administered(copy)) {
             DatabasePool other = pool.at(second.port(), second.admin());
-            assertThat(other.refusal(INSERT)).contains("one copy of a data directory");
-            assertThat(pool.jobs()).hasSize(103);
-
-            other.drain(INSERT, "--checkpoint=other");
-            assertThat(pool.jobs()).contains(jobs(0, 203));
+            other.drain(INSERT);
+            assertThat(pool.jobs()).containsExactlyInAnyOrder(jobs(0, 203));
         }
     }
 

@@ -13,7 +13,6 @@ import io.rotamq.core.replica.Slots;
 import io.rotamq.replication.placement.GroupName;
 import io.rotamq.replication.placement.GroupRecord;
 import io.rotamq.replication.placement.PeerRecord;
-import io.rotamq.storage.layout.RestoreMark;
 import io.rotamq.testkit.process.EtcdProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -217,7 +216,6 @@ class FoundingAgainIT {
         nodes.awaitSettled();
         eventually().untilAsserted(() -> put(nodes.slot(SLOTS), "new"));
         assertThat(record(NEW_SLOT).voters()).hasSize(3);
-        assertThat(nodes.restoreMark(SLOTS)).isEqualTo(RestoreMark.NONE);
     }
 
     private static String founderOf(GroupRecord group) {

@@ -167,7 +167,6 @@ class MembershipChangesIT {
         nodes.replicas = 1;
         nodes.start("a");
         nodes.putInSlots("first");
-        assertThat(nodes.restoreMark(0)).isZero();
         nodes.stop("a");
         Files.move(directory.resolve("a"), directory.resolve("old"));
 
@@ -178,8 +177,6 @@ class MembershipChangesIT {
                 .until(() -> wiped.problem().contains("--old-disk) of a"));
         assertThat(wiped.removeOldDisks("a")).isEqualTo(new Removal.Accepted());
         nodes.assertSlotsHold();
-        long emptied = nodes.restoreMark(0);
-        assertThat(emptied).as("so that no job id is used again").isNotZero();
 
         nodes.stop("a");
         nodes.wipe("a");
@@ -190,7 +187,6 @@ class MembershipChangesIT {
                 "node.data=" + directory.resolve("a"));
         nodes.start("a");
         nodes.assertSlotsHold("first");
-        assertThat(nodes.restoreMark(0)).isNotIn(0L, emptied);
     }
 
     @Test

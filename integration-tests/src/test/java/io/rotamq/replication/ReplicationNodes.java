@@ -16,13 +16,11 @@ import io.rotamq.storage.RocksDbStore;
 import io.rotamq.storage.StorageSettings;
 import io.rotamq.storage.Sync;
 import io.rotamq.storage.integrity.DurableFiles;
-import io.rotamq.storage.layout.RestoreMark;
 import io.rotamq.testkit.process.EtcdProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -227,20 +225,6 @@ final class ReplicationNodes implements AutoCloseable {
                                         .containsExactlyInAnyOrder(keys));
     }
 
-    /** The {@link RestoreMark} of a slot. */
-    long restoreMark(int slot) {
-        long[] mark = {RestoreMark.NONE};
-        slot(slot)
-                .forEach(
-                        Store.Kind.META,
-                        (key, value) -> {
-                            if (Arrays.equals(key, RestoreMark.key())) {
-                                mark[0] = RestoreMark.read(value);
-                            }
-                        });
-        return mark[0];
-    }
-
     static void put(Store store, String key) {
         CompletableFuture<String> outcome = new CompletableFuture<>();
         store.write(
@@ -262,7 +246,6 @@ final class ReplicationNodes implements AutoCloseable {
     static List<String> keys(Store store) {
         List<String> keys = new ArrayList<>();
         store.forEach(Store.Kind.META, (key, value) -> keys.add(new String(key, UTF_8)));
-        keys.remove(new String(RestoreMark.key(), UTF_8));
         return keys;
     }
 

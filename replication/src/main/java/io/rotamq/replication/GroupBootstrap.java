@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -63,9 +62,6 @@ final class GroupBootstrap {
 
     /** The restored copies of groups that are not running yet. */
     private final Map<GroupName, Path> seeds;
-
-    /** The slots that start empty although they may have had records. */
-    private final Set<GroupName> emptied = new HashSet<>();
 
     /** Lets the founder of a restored cluster register. */
     private final Interval founderWait = new Interval(Duration.ofSeconds(15));
@@ -239,16 +235,7 @@ final class GroupBootstrap {
         } else if (lost != null && lost.isEstablished() && !lost.isDropped()) {
             LOG.error("All replicas of {} were wiped or removed: it starts again empty", name);
         }
-        if (name instanceof GroupName.Slot
-                && (mayHaveHadRecords(lost) || local.records().identity().isRestored())) {
-            emptied.add(name);
-        }
         return GroupRecord.proposed(name, local.id());
-    }
-
-    /** An unused slot is recoverable if it has itself taken the place of a lost one. */
-    private static boolean mayHaveHadRecords(@Nullable GroupRecord slot) {
-        return slot != null && slot.isEstablished() && (!slot.unused() || slot.recoverable());
     }
 
     /** Whether a new group that this node leads has its initial content; starts copying it. */
@@ -257,7 +244,7 @@ final class GroupBootstrap {
             return false;
         }
         Path seed = hasSeed(group.name()) ? seeds.get(group.name()) : null;
-        if (seed == null && !emptied.contains(group.name())) {
+        if (seed == null) {
             return true;
         }
         CompletableFuture<?> seeding =
@@ -275,14 +262,10 @@ final class GroupBootstrap {
         return seeding.isDone();
     }
 
-    private void seed(@Nullable Path seed, Replica replica) {
+    private void seed(Path seed, Replica replica) {
         try (GroupWriter writer =
                 replica.openWriter(StorePhase.SEEDING, GroupWriter.Lifetime.UNTIL_FENCED)) {
-            if (seed == null) {
-                Seeding.replaceLost(writer);
-            } else {
-                Seeding.run(local.files().secondaryStorage(seed), writer);
-            }
+            Seeding.run(local.files().secondaryStorage(seed), writer);
         }
     }
 

@@ -8,7 +8,6 @@ import io.rotamq.replication.raft.StorePhase;
 import io.rotamq.storage.RocksDbStore;
 import io.rotamq.storage.StorageSettings;
 import io.rotamq.storage.cold.Blocking;
-import io.rotamq.storage.layout.RestoreMark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -115,16 +114,6 @@ final class Seeding {
     static void copy(Store source, boolean withLogs, Store target, Consumer<String> progress) {
         clear(target);
         new Seeding(target).copy(source, withLogs, progress);
-    }
-
-    /** Starts a store empty in place of one whose content is lost, and marks it active. */
-    static void replaceLost(GroupWriter writer) {
-        try {
-            Blocking.write(writer.store(), RestoreMark.renew());
-        } catch (IOException e) {
-            throw new StoreException("cannot write to its Raft group: " + e.getMessage(), e);
-        }
-        writer.setPhase(StorePhase.ACTIVE);
     }
 
     static void clear(Store target) {

@@ -297,10 +297,10 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
                 new Publishes(
                         this::send,
                         Packets.property(connAck, MqttProperties.RECEIVE_MAXIMUM, 65_535));
+        boolean kept = sessionSeconds > 0;
         accepted =
                 new Accepted(
-                        new Subscription(
-                                settings, connAck, sessionSeconds > 0, this::send, status::log),
+                        new Subscription(settings, connAck, kept, dispatcher, this::send, status),
                         publishes,
                         new Settlements(
                                 loop,

@@ -3,8 +3,8 @@ package io.rotamq.runner;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.netty.channel.EventLoop;
-import io.rotamq.runner.database.OtherDatabaseCheck;
 import io.rotamq.runner.handler.Job;
+import io.rotamq.runner.handler.JobDatabase;
 import io.rotamq.runner.handler.JobHandler;
 import io.rotamq.runner.handler.Outcome;
 import java.time.Duration;
@@ -54,7 +54,6 @@ final class Dispatcher {
     private final KeyQueues held = new KeyQueues();
     private final Set<Run> running = new HashSet<>();
     private final Consumer<String> onMisconfigured;
-    private final OtherDatabaseCheck otherDatabases;
     private int runningJobs;
     private boolean startScheduled;
     private boolean stopped;
@@ -75,7 +74,6 @@ final class Dispatcher {
         this.handler = handler;
         this.settings = settings;
         this.status = status;
-        otherDatabases = new OtherDatabaseCheck(status::log);
         pause = new Pause(loop, handler, status, this::pauseEnded, onMisconfigured);
     }
 
@@ -85,9 +83,6 @@ final class Dispatcher {
     }
 
     void submit(ReceivedJob delivery) {
-        if (delivery.terms.anyFreeWorker() && checkpointName() != null) {
-            otherDatabases.check(delivery.job());
-        }
         held.add(delivery);
         if (!settings.batches()) {
             startJobs();
@@ -154,6 +149,10 @@ final class Dispatcher {
     /** Set while a paused runner leaves the broker, so that it starts no job that goes back. */
     void leaving(boolean now) {
         leaving = now;
+    }
+
+    @Nullable JobDatabase database() {
+        return handler.database();
     }
 
     @Nullable String checkpointName() {

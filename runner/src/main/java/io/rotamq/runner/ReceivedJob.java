@@ -297,8 +297,8 @@ final class ReceivedJob {
             return;
         }
         STREAM_PROPERTIES.forEach(name -> put(name, properties.remove(name)));
-        String streamId = settleTopic == null ? null : properties.remove("stream-id");
-        if (streamId != null) {
+        String streamId = properties.remove("stream-id");
+        if (streamId != null && settleTopic != null) {
             put("stream-id", streamId);
             metadata.putIfAbsent(
                     "id",

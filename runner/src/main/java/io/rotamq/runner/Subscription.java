@@ -7,10 +7,12 @@ import io.netty.handler.codec.mqtt.MqttProperties.UserProperty;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption.RetainedHandlingPolicy;
+import io.rotamq.runner.handler.JobDatabase;
 import io.rotamq.runner.handler.JobGroup;
 import io.rotamq.tools.client.Endpoint;
 import io.rotamq.tools.client.Packets;
 import io.rotamq.worker.position.Progress;
+import io.rotamq.worker.store.StoreIdentity;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +30,9 @@ final class Subscription {
     /** In CONNECT, asks RotaMQ for a session that keeps a plain group until a successor joins. */
     private static final String KEEP_GROUP = "rotamq-keep-group";
 
+    /** Begins the reason for which RotaMQ refuses a {@link JobDatabase}. */
+    private static final String OTHER_DATABASE = "the group writes to another database";
+
     private static final int NOT_DURABLE = 0x83;
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long STREAM_SEEN_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -35,6 +40,7 @@ final class Subscription {
     private final WorkSettings settings;
     private final Consumer<MqttMessage> out;
     private final Consumer<String> log;
+    private final @Nullable JobDatabase database;
     private final boolean persistent;
     private final boolean offersExplicit;
 
@@ -51,9 +57,11 @@ final class Subscription {
             WorkSettings settings,
             MqttMessage connAck,
             boolean persistent,
+            Dispatcher dispatcher,
             Consumer<MqttMessage> out,
-            Consumer<String> log) {
-        this.log = log;
+            WorkStatus status) {
+        this.log = status::log;
+        this.database = dispatcher.database();
         this.settings = settings;
         this.out = out;
         this.persistent = persistent;
@@ -195,6 +203,10 @@ final class Subscription {
     boolean answered(MqttMessage subAck) {
         pending = false;
         int code = Packets.reasonCode(subAck);
+        String reason = Packets.text(subAck, MqttProperties.REASON_STRING);
+        if (code >= Packets.FAILURE && reason != null && reason.startsWith(OTHER_DATABASE)) {
+            return false;
+        }
         Terms before = terms;
         if (before != null) {
             reportAccess(subAck);
@@ -281,6 +293,12 @@ final class Subscription {
         settings.client()
                 .keyFilters()
                 .forEach(glob -> properties.add(new UserProperty("key-filter", glob)));
+        if (database != null) {
+            Map.Entry<String, String> own = database.identity().property();
+            properties.add(new UserProperty(own.getKey(), own.getValue()));
+            database.replaced()
+                    .forEach(id -> properties.add(new UserProperty(StoreIdentity.REPLACES, id)));
+        }
         // A retained message would run again after every reconnect.
         MqttSubscriptionOption option =
                 new MqttSubscriptionOption(

@@ -14,7 +14,6 @@ import java.util.Map;
  * @param maxAttempts the group's; 0 for no limit
  * @param type the group's; empty if the broker does not say
  * @param maxInflight how many jobs the group gives a worker at a time; 0 if the broker does not say
- * @param anyFreeWorker whether a key's next job goes to whichever worker is free
  */
 record Terms(
         boolean explicit,
@@ -23,8 +22,7 @@ record Terms(
         Order order,
         int maxAttempts,
         String type,
-        int maxInflight,
-        boolean anyFreeWorker) {
+        int maxInflight) {
     /** What the group keeps in order. */
     enum Order {
         NOTHING,
@@ -47,8 +45,7 @@ record Terms(
                 },
                 count(group, "group-max-attempts"),
                 group.getOrDefault("group-type", ""),
-                count(group, "group-max-inflight"),
-                "none".equals(group.get("group-affinity")));
+                count(group, "group-max-inflight"));
     }
 
     private static int count(Map<String, String> group, String name) {

@@ -1,10 +1,7 @@
 package io.rotamq.storage;
 
-import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
-import io.rotamq.storage.cold.Blocking;
 import io.rotamq.storage.integrity.DurableFiles;
-import io.rotamq.storage.layout.RestoreMark;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -19,9 +16,6 @@ public final class Backup {
     /** The directory in a cluster node's backup that holds its replicas of other stores. */
     public static final String SLOTS = "slots";
 
-    /** Among the database's files, so that it moves with them: this is a copy, not yet opened. */
-    private static final String COPY = "restored";
-
     private Backup() {}
 
     static void create(Database database, CloseGuard guard, Path target, Runnable addParts) {
@@ -34,7 +28,6 @@ public final class Backup {
                         database.checkpoint(files);
                         return files;
                     });
-            Files.write(files.resolve(COPY), new byte[0]);
             syncAll(files);
             addParts.run();
             StoreDirectory.writeFormat(target);
@@ -58,8 +51,6 @@ public final class Backup {
             for (Path file : list(StoreDirectory.database(backup))) {
                 Files.copy(file, files.resolve(file.getFileName()));
             }
-            // The backups of earlier releases lack it, and so does a stopped node's directory.
-            Files.write(files.resolve(COPY), new byte[0]);
             syncAll(files);
             for (Path part : DurableFiles.list(backup.resolve(SLOTS))) {
                 Path copy =
@@ -96,16 +87,6 @@ public final class Backup {
             if (Files.exists(part)) {
                 DurableFiles.move(part, to.resolve(part.getFileName()));
             }
-        }
-    }
-
-    /** Gives a copy that has just been opened its {@link RestoreMark}. Repeatable after a crash. */
-    static void markIfCopy(Path directory, Store opened) throws IOException {
-        Path files = StoreDirectory.database(directory);
-        if (Files.exists(files.resolve(COPY))) {
-            Blocking.write(opened, RestoreMark.renew());
-            Files.delete(files.resolve(COPY));
-            StoreDirectory.sync(files);
         }
     }
 

@@ -9,7 +9,6 @@ import io.rotamq.core.port.StoreException;
 import io.rotamq.storage.layout.CursorFormat;
 import io.rotamq.storage.layout.LogChunk;
 import io.rotamq.storage.layout.LogKeys;
-import io.rotamq.storage.layout.RestoreMark;
 import io.rotamq.storage.layout.RowFormat;
 import io.rotamq.storage.layout.StateFormat;
 import java.nio.ByteBuffer;
@@ -35,12 +34,6 @@ public final class RocksDbLog implements Log {
 
     private long next;
     private long first;
-
-    /** The store's {@link RestoreMark}. */
-    private long restore;
-
-    /** The mark as of the latest takeover. Of the storage thread. */
-    private long restoreSeen;
 
     /** Why the appends that follow a refused one are refused too. Of the storage thread. */
     private @Nullable Failure refusedAppend;
@@ -73,13 +66,11 @@ public final class RocksDbLog implements Log {
     }
 
     private void recover() throws RocksDBException {
-        restore = RestoreMark.read(storeReader.get(Kind.META, RestoreMark.key()));
         byte[] meta = storeReader.get(Kind.CURSOR, keys.meta());
         if (meta != null) {
             ByteBuffer fields = ByteBuffer.wrap(meta);
             owner = fields.getLong();
             first = fields.getLong();
-            restoreSeen = fields.hasRemaining() ? fields.getLong() : RestoreMark.NONE;
         }
         next = first;
         storeReader.last(
@@ -103,13 +94,6 @@ public final class RocksDbLog implements Log {
                     @Override
                     long fill(Batch batch) {
                         owner = epoch;
-                        if (restoreSeen != restore) {
-                            restoreSeen = restore;
-                            RowFormat.write(
-                                    batch,
-                                    keys,
-                                    List.of(new Restore(next, RestoreMark.newId()).row()));
-                        }
                         return putMeta(batch.essential());
                     }
                 });
@@ -409,11 +393,7 @@ public final class RocksDbLog implements Log {
     }
 
     private long putMeta(Batch batch) {
-        batch.put(Kind.CURSOR).bytes(keys.meta()).value().u64(owner).u64(first);
-        if (restoreSeen != RestoreMark.NONE) {
-            batch.u64(restoreSeen);
-        }
-        batch.end();
+        batch.put(Kind.CURSOR).bytes(keys.meta()).value().u64(owner).u64(first).end();
         return next;
     }
 
@@ -430,7 +410,6 @@ public final class RocksDbLog implements Log {
 
         private long firstBefore;
         private long ownerBefore;
-        private long restoreSeenBefore;
 
         LogWrite(long callerEpoch, long bytes, Answer answer) {
             super(bytes);
@@ -458,7 +437,6 @@ public final class RocksDbLog implements Log {
             nextBefore = next;
             firstBefore = first;
             ownerBefore = owner;
-            restoreSeenBefore = restoreSeen;
             if (isAllowed()) {
                 result = isRefused() ? 0 : fill(batch);
             } else {
@@ -471,7 +449,6 @@ public final class RocksDbLog implements Log {
             next = nextBefore;
             first = firstBefore;
             owner = ownerBefore;
-            restoreSeen = restoreSeenBefore;
         }
 
         @Override

@@ -79,14 +79,7 @@ public final class RocksDbStore implements Store, AutoCloseable {
      *     newer format; it is left unchanged
      */
     public static RocksDbStore open(StorageSettings settings) {
-        RocksDbStore store = open(settings, null, UnaryOperator.identity());
-        try {
-            Backup.markIfCopy(settings.directory(), store);
-            return store;
-        } catch (IOException e) {
-            store.close();
-            throw new StoreException("cannot use " + settings.directory() + ": " + e, e);
-        }
+        return open(settings, null, UnaryOperator.identity());
     }
 
     /** For tests: replaces the measurement of free space and intercepts writes. */

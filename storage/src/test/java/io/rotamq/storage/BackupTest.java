@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.core.port.Store;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.StoreException;
 import java.io.IOException;
@@ -43,19 +42,12 @@ class BackupTest {
         }
         Backup.restore(backup, restored);
         try (RocksDbStore store = open(restored)) {
-            assertThat(written(store)).containsExactly("before=1");
+            assertThat(all(store, Kind.META)).containsExactly("before=1");
             put(store, "later");
         }
         try (RocksDbStore store = open(backup)) {
-            assertThat(written(store)).containsExactly("before=1");
+            assertThat(all(store, Kind.META)).containsExactly("before=1");
         }
-    }
-
-    /** Without the mark of the restore. */
-    private static List<String> written(Store store) {
-        return all(store, Kind.META).stream()
-                .filter(each -> !each.startsWith("restored="))
-                .toList();
     }
 
     @Test

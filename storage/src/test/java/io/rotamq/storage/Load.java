@@ -5,9 +5,7 @@ import io.rotamq.core.port.Store;
 import io.rotamq.core.port.Store.Commit;
 import io.rotamq.core.port.Store.Failure;
 import io.rotamq.core.port.Store.Kind;
-import io.rotamq.storage.layout.RestoreMark;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
@@ -97,11 +95,8 @@ final class Load {
         Map<Integer, Long> last = new TreeMap<>();
         store.forEach(
                 Kind.META,
-                (key, value) -> {
-                    if (!Arrays.equals(key, RestoreMark.key())) {
-                        last.put(ByteBuffer.wrap(key).getInt(), ByteBuffer.wrap(value).getLong());
-                    }
-                });
+                (key, value) ->
+                        last.put(ByteBuffer.wrap(key).getInt(), ByteBuffer.wrap(value).getLong()));
         Map<Integer, Map<Long, Integer>> found = new TreeMap<>();
         store.forEach(
                 Kind.MESSAGE,

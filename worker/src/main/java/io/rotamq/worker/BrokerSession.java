@@ -2,10 +2,13 @@ package io.rotamq.worker;
 
 import io.rotamq.worker.client.MqttConnection;
 import io.rotamq.worker.event.Printable;
+import io.rotamq.worker.gate.Gate;
 import io.rotamq.worker.ledger.LedgerEntry;
 import io.rotamq.worker.ledger.Subscription;
 import io.rotamq.worker.ledger.SubscriptionLedger;
 import io.rotamq.worker.position.Progress;
+import io.rotamq.worker.store.StoreException;
+import io.rotamq.worker.store.StoreIdentity;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -27,9 +30,12 @@ final class BrokerSession {
      */
     private static final int REFUSED = 0x83;
 
+    private static final String REASON = "; rotamq clients refusals shows the reason";
+
     final SubscriptionLedger ledger = new SubscriptionLedger();
 
     private final SessionSettings settings;
+    private final Gate<?> gate;
     private final Window window;
     private final Supplier<Receiver> receivers;
     private volatile Receiver receiver;
@@ -39,7 +45,15 @@ final class BrokerSession {
     /** The subscriptions that settle explicitly, which only durable groups do. */
     private volatile List<Subscription> durable = List.of();
 
-    BrokerSession(SessionSettings settings, Dispatcher<?> dispatcher, Consumer<Throwable> fatal) {
+    /** The properties that name the gate's store; null until a broker has needed them. */
+    private @Nullable List<Map.Entry<String, String>> store;
+
+    BrokerSession(
+            SessionSettings settings,
+            Gate<?> gate,
+            Dispatcher<?> dispatcher,
+            Consumer<Throwable> fatal) {
+        this.gate = gate;
         this.settings = settings;
         window = new Window(settings.options().receiveMaximum(), settings.subscriptions().size());
         receivers = () -> new Receiver(settings, ledger, dispatcher, window, fatal);
@@ -103,10 +117,11 @@ final class BrokerSession {
             throws IOException {
         Subscription subscription = entry.subscription();
         String filter = subscription.filter();
-        var properties =
-                settings.groupOptions().getOrDefault(filter, GroupOptions.DEFAULT).userProperties();
+        GroupOptions options = settings.groupOptions().getOrDefault(filter, GroupOptions.DEFAULT);
+        List<Map.Entry<String, String>> properties = new ArrayList<>(options.userProperties());
         int code = REFUSED;
         if (offersSettlement && subscription.isShared()) {
+            properties.addAll(store());
             List<Map.Entry<String, String>> request = new ArrayList<>(properties);
             request.add(ExplicitJobs.REQUEST);
             if (settings.needsDurableGroups()) {
@@ -120,7 +135,8 @@ final class BrokerSession {
                     "a gate by stream position needs a durable group of RotaMQ, and "
                             + filter
                             + (offersSettlement
-                                    ? " is none, or refuses the group options"
+                                    ? " is none, or refuses the group options or a second store"
+                                            + REASON
                                     : " is on a broker that gives no stream ids"));
         }
         if (!explicit) {
@@ -129,6 +145,17 @@ final class BrokerSession {
         ledger.subscribed(entry, code);
         checkGranted(filter, code);
         return explicit;
+    }
+
+    private List<Map.Entry<String, String>> store() throws IOException {
+        try {
+            if (store == null) {
+                store = gate.storeIdentity().map(StoreIdentity::property).stream().toList();
+            }
+            return store;
+        } catch (StoreException e) {
+            throw new IOException("cannot identify the store: " + Printable.of(e), e);
+        }
     }
 
     private static void checkGranted(String filter, int code) throws IOException {
@@ -147,7 +174,10 @@ final class BrokerSession {
 
     private static String likelyCause(int code) {
         return switch (code) {
-            case REFUSED -> ": check the subscription type, the start and the key filters";
+            case REFUSED ->
+                    ": check the subscription type, the start and the key filters, and that the"
+                        + " group has no other store"
+                            + REASON;
             case 0x87 -> ": not authorized";
             case 0x97 -> ": the group is exclusive or full";
             default -> "";

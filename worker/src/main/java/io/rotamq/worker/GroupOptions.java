@@ -1,5 +1,6 @@
 package io.rotamq.worker;
 
+import io.rotamq.worker.store.StoreIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -63,6 +64,14 @@ public final class GroupOptions {
      */
     public GroupOptions withJobDetails() {
         return with("rotamq-job", "details");
+    }
+
+    /**
+     * Moves a durable group to this worker's store from those with these ids. The broker names the
+     * id when it refuses a second store, and allows the move while the group has no other worker.
+     */
+    public GroupOptions withReplacedDatabases(String... ids) {
+        return with(StoreIdentity.REPLACES, ids);
     }
 
     private GroupOptions with(String name, String... values) {

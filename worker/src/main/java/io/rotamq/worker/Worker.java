@@ -42,7 +42,7 @@ public final class Worker implements AutoCloseable {
         this.gate = gate;
         threads = new WorkerThreads(prepareThreads, dispatch.commitThreads(), this::fail);
         dispatcher = new Dispatcher<>(gate, dispatch, threads, this::fail);
-        session = new BrokerSession(settings, dispatcher, this::fail);
+        session = new BrokerSession(settings, gate, dispatcher, this::fail);
     }
 
     /**

@@ -181,7 +181,7 @@ public final class ConnectionJobs {
         return publish.withProperties(out.array());
     }
 
-    /** The partition gives it, after {@code attempt}, to a job that was stored after a restore. */
+    /** The partition gives it, after {@code attempt}, unless it is the stream's own id. */
     private static boolean hasStreamId(byte[] properties) {
         int at = UserProperties.lastIndexOf(properties, STREAM_ID_NAME);
         return at >= 0 && at > UserProperties.lastIndexOf(properties, ATTEMPT);

@@ -1,6 +1,5 @@
 package io.rotamq.core.port;
 
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -83,26 +82,6 @@ public interface Log {
 
         /** Cheap for any number of rows, but many such deletions slow later reads. */
         record DeleteRange(RowRange range) implements RowChange {}
-    }
-
-    /**
-     * The row that the first takeover after a restore adds. The records from this offset on may
-     * take the places of lost ones, and are told from those by the identifier.
-     */
-    record Restore(long offset, long id) {
-        /** The first byte of its key. */
-        public static final char TABLE = 'i';
-
-        public static Restore of(Row row) {
-            return new Restore(
-                    ByteBuffer.wrap(row.key()).getLong(1), ByteBuffer.wrap(row.value()).getLong());
-        }
-
-        public Row row() {
-            return new Row(
-                    ByteBuffer.allocate(1 + Long.BYTES).put((byte) TABLE).putLong(offset).array(),
-                    ByteBuffer.allocate(Long.BYTES).putLong(id).array());
-        }
     }
 
     /** The keys from {@code from} up to, but excluding, {@code to}; an empty one is no bound. */

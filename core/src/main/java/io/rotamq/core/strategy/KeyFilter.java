@@ -53,6 +53,35 @@ public final class KeyFilter {
         return false;
     }
 
+    /** Whether some key is accepted by both. */
+    public boolean overlaps(KeyFilter other) {
+        return globs.isEmpty()
+                || other.globs.isEmpty()
+                || globs.stream()
+                        .anyMatch(own -> other.globs.stream().anyMatch(each -> overlap(own, each)));
+    }
+
+    private static boolean overlap(String first, String second) {
+        int[] a = first.codePoints().toArray();
+        int[] b = second.codePoints().toArray();
+        // Whether some text matches both a from i on and b from j on; below is that for i + 1.
+        boolean[] below = new boolean[b.length + 1];
+        for (int i = a.length; i >= 0; i--) {
+            boolean[] row = new boolean[b.length + 1];
+            for (int j = b.length; j >= 0; j--) {
+                if ((i < a.length && a[i] == '*') || (j < b.length && b[j] == '*')) {
+                    row[j] = below[j] || (j < b.length && row[j + 1]);
+                } else if (i < a.length && j < b.length) {
+                    row[j] = (a[i] == b[j] || a[i] == '?' || b[j] == '?') && below[j + 1];
+                } else {
+                    row[j] = i == a.length && j == b.length;
+                }
+            }
+            below = row;
+        }
+        return below[0];
+    }
+
     /** Backtracks only to the latest star, since going back to an earlier one cannot help. */
     private static boolean matches(String glob, String key) {
         int at = 0;

@@ -3,6 +3,7 @@ package io.rotamq.core.stream;
 import io.rotamq.core.choice.RoutingKeyText;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition.Change;
+import io.rotamq.core.stream.model.SubscriptionDefinition.Database;
 import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.topic.TopicFilter;
@@ -14,8 +15,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A subscription's former filters and streams and its changes, as names and values of a stored
- * definition.
+ * A subscription's former filters and streams, its changes and its databases, as names and values
+ * of a stored definition.
  */
 final class ChangeFields {
     private static final String FORMER_FILTER = "former-filter";
@@ -29,6 +30,8 @@ final class ChangeFields {
     private static final String CHANGE = "change";
 
     private static final String ENDS = "change-ends";
+
+    private static final String DATABASE = "database";
 
     private ChangeFields() {}
 
@@ -59,6 +62,11 @@ final class ChangeFields {
                                         .collect(Collectors.joining(" "))));
             }
         }
+        for (Database each : subscription.databases()) {
+            List<String> parts = new ArrayList<>(List.of(each.id(), each.label()));
+            parts.addAll(each.keys());
+            fields.add(Map.entry(DATABASE, String.join(SEPARATOR, parts)));
+        }
         return fields;
     }
 
@@ -66,6 +74,12 @@ final class ChangeFields {
     static SubscriptionDefinition apply(SubscriptionDefinition to, String name, String value) {
         if (name.equals(FORMER_STREAM)) {
             return to.withFormerStream(decode(value));
+        }
+        if (name.equals(DATABASE)) {
+            List<String> parts = List.of(value.split(SEPARATOR, -1));
+            List<Database> all = new ArrayList<>(to.databases());
+            all.add(new Database(parts.get(0), parts.get(1), parts.subList(2, parts.size())));
+            return to.withDatabases(all);
         }
         List<TopicFilter> former = new ArrayList<>(to.formerFilters());
         List<Change> changes = new ArrayList<>(to.changes());

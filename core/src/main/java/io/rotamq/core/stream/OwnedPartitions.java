@@ -24,6 +24,7 @@ import io.rotamq.core.stream.log.KeySampler;
 import io.rotamq.core.stream.log.OperationQueue;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.log.RetentionEnforcer;
+import io.rotamq.core.stream.log.StreamIds;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.DelayedStream;
 import io.rotamq.core.stream.model.Position;
@@ -110,7 +111,8 @@ public final class OwnedPartitions {
 
     /** Creates a partition that is neither open nor attached. */
     public Partition partition(int index, Log log) {
-        return new Partition(index, log, loop, home.cache(), new Events());
+        StreamIds ids = new StreamIds(definition.id(), home.streams().seed() + index);
+        return new Partition(index, log, ids, loop, home.cache(), new Events());
     }
 
     void add(Partition partition) {

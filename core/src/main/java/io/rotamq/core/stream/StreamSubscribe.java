@@ -18,6 +18,7 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.progress.DatabaseClaim;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -101,10 +102,36 @@ public final class StreamSubscribe {
                     ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "settle must be explicit or puback");
         }
         Admission admission = admitConsumer(group, qos);
+        if (admission instanceof Admission.Durable) {
+            return admitDatabase(group, admission);
+        }
         return admission instanceof Admission.Ordinary && isExplicit()
                 ? new Admission.Refused(
                         ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, NEEDS_DURABLE + advice(group))
                 : admission;
+    }
+
+    /** The database that a worker names is stored like a declaration, unless it is known. */
+    private Admission admitDatabase(SubscriptionFilter group, Admission granted) {
+        DatabaseClaim claim = DatabaseClaim.of(properties);
+        if (claim == null || !streams.allNodesHave(DatabaseClaim.FEATURE_LEVEL)) {
+            return granted;
+        }
+        try {
+            Catalog catalog = streams.catalog();
+            if (!claim.applyTo(catalog, group, this::hasOtherConsumer).equals(catalog)) {
+                boolean busy =
+                        claim.find(catalog, group).filter(this::hasOtherConsumer).isPresent();
+                store(group, current -> claim.applyTo(current, group, _ -> busy));
+            }
+            return granted;
+        } catch (StreamException e) {
+            return new Admission.Refused(
+                    e.kind() == StreamException.Kind.UNAVAILABLE
+                            ? ReasonCode.UNSPECIFIED_ERROR
+                            : ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+                    e.getMessage());
+        }
     }
 
     /** Whether the reason of a refusal is only that a plain group has no explicit settlement. */
@@ -252,10 +279,6 @@ public final class StreamSubscribe {
     }
 
     private void declare(SubscriptionFilter group, SubscriptionType type) throws StreamException {
-        StreamException earlier = failures.get(group);
-        if (earlier != null) {
-            throw earlier;
-        }
         String text = property("start");
         Position start =
                 text == null
@@ -274,13 +297,22 @@ public final class StreamSubscribe {
                         start,
                         GroupOptions.DURABLE,
                         false);
+        store(
+                group,
+                catalog ->
+                        catalog.serving(group).isPresent()
+                                ? catalog
+                                : catalog.with(streamToDeclareIn(catalog, group).with(declared)));
+    }
+
+    private void store(SubscriptionFilter group, Streams.Change change) throws StreamException {
+        StreamException earlier = failures.get(group);
+        if (earlier != null) {
+            throw earlier;
+        }
         EventLoop loop = streams.host().loop(shard);
         streams.change(
-                catalog -> {
-                    return catalog.serving(group).isPresent()
-                            ? catalog
-                            : catalog.with(streamToDeclareIn(catalog, group).with(declared));
-                },
+                change,
                 Callback.of(
                         _ -> loop.execute(this::committed),
                         problem ->

@@ -159,6 +159,11 @@ public final class Streams {
         return index != null && shards.get(shard).postedBytes().get() > MAX_POSTED_BYTES;
     }
 
+    /** Secret, and different in each process. */
+    long seed() {
+        return seed;
+    }
+
     public ParkingPolicy parking() {
         return parking;
     }

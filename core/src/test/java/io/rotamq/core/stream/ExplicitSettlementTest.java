@@ -62,7 +62,7 @@ class ExplicitSettlementTest {
                         "ack-timeout-ms",
                         "rotamq-settle");
         assertThat(job.property("stream-id"))
-                .isEqualTo(Long.toString(world.streamStatus().definition().id()));
+                .isEqualTo(Long.toString(JobIds.at(world, 0).stream()));
         assertThat(job.property("ack-timeout-ms")).isEqualTo("5000");
         assertThat(job.property("rotamq-settle")).startsWith("$SYS/settle/");
     }

@@ -153,7 +153,7 @@ class JobHistoryTest {
         long before = world.wall();
         world.publish(1, "k");
         assertThat(added(next(silent)))
-                .containsOnlyKeys("stream", "partition", "offset", "key", "attempt");
+                .containsOnlyKeys("stream", "partition", "offset", "key", "attempt", "stream-id");
         silent.kill();
 
         Map<String, String> job = added(next(world.consumer("asking", 1, DETAILS)));
@@ -336,7 +336,7 @@ class JobHistoryTest {
         succeed(worker);
         assertThat(added(next(worker)))
                 .containsEntry("redriven", "orders-dead:0:1")
-                .containsEntry("job-id", id(0));
+                .containsEntry("job-id", world.streamStatus().definition().id() + "-0-0");
     }
 
     @Test
@@ -429,7 +429,7 @@ class JobHistoryTest {
     }
 
     private String id(long offset) {
-        return world.streamStatus().definition().id() + "-0-" + offset;
+        return JobIds.at(world, offset).toString();
     }
 
     private StoredDeadLetter letter(int index) {

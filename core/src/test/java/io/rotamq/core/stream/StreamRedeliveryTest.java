@@ -212,7 +212,14 @@ class StreamRedeliveryTest {
         assertThat(UserProperties.decode(billing.seen.getFirst().publish().properties()))
                 .extracting(UserProperty::name)
                 .containsExactly(
-                        "stream", "partition", "offset", "key", "job-id", "redriven", "attempt");
+                        "stream",
+                        "partition",
+                        "offset",
+                        "key",
+                        "job-id",
+                        "redriven",
+                        "attempt",
+                        "stream-id");
         assertThat(audit.seen).hasSize(3);
     }
 

@@ -7,15 +7,21 @@ import io.rotamq.worker.event.Event;
 import io.rotamq.worker.event.Message;
 import io.rotamq.worker.event.StreamPosition;
 import io.rotamq.worker.jdbc.JdbcStore;
+import io.rotamq.worker.position.AppliedJobs;
 import io.rotamq.worker.position.JobOrigin;
 import io.rotamq.worker.position.Progress;
 import io.rotamq.worker.store.Checkpoint;
 import io.rotamq.worker.store.Lease;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Says which checkpoint a job of one group belongs to. A checkpoint's generation is a digest of the
@@ -23,6 +29,9 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class Checkpoints {
     private static final Message NO_MESSAGE = new Message("", new byte[0], List.of());
+
+    private static final String ANY_DEVICE = "any";
+    private static final String KIND = "pool:kind";
 
     private static final long PER_PARTITION = 1;
     private static final long PER_KEY = 2;
@@ -33,6 +42,8 @@ final class Checkpoints {
 
     /** So that no job pays for a digest. */
     private final Map<Source, Long> generations = new ConcurrentHashMap<>();
+
+    private final Map<Source, Optional<Source>> sharedSources = new ConcurrentHashMap<>();
 
     /** The part of a partition that has one stream id. */
     record Source(long streamId, int partition) {}
@@ -55,10 +66,12 @@ final class Checkpoints {
         // The payload is there for its digest.
         Message message = new Message("", job.payload(), List.of());
         Event original = null;
+        DeviceKey originalShared = null;
         if (job.isRedriven()) {
             StreamPosition at = StreamPosition.ofJobId(String.valueOf(job.id()), key).orElseThrow();
             Source first = new Source(Long.parseLong(at.streamId()), at.partition());
             original = position(first, at.offset(), key, message);
+            originalShared = shared(first, original.device());
         }
         Progress progress = Progress.parse(job.metadata().get(Progress.PROPERTY));
         long previous = job.offset() - 1;
@@ -66,17 +79,62 @@ final class Checkpoints {
             previous = isPerKey() ? progress.previousOfKey() : progress.previous();
         }
         Instant time = job.time();
+        Event position = position(source, job.offset(), key, message);
         return new PlacedJob(
                 job,
                 source,
-                position(source, job.offset(), key, message),
+                position,
                 new JobOrigin(
-                        original, time == null ? 0 : time.toEpochMilli(), previous, progress));
+                        original,
+                        time == null ? 0 : time.toEpochMilli(),
+                        previous,
+                        progress,
+                        shared(source, position.device()),
+                        originalShared));
     }
 
     Event position(Progress.Done done, int partition) {
         return position(
                 new Source(done.streamId(), partition), done.offset(), done.key(), NO_MESSAGE);
+    }
+
+    /** The checkpoint that only this stream id has for a key or partition. */
+    DeviceKey own(Source source, String device) {
+        return new DeviceKey(device, generations.computeIfAbsent(source, this::generation));
+    }
+
+    /** The checkpoint that it shares with the other ids of its stream; null if it shares none. */
+    @Nullable DeviceKey shared(Source source, String device) {
+        Optional<Source> common = sharedSources.computeIfAbsent(source, Checkpoints::sharedSource);
+        return common.isEmpty() ? null : own(common.get(), device);
+    }
+
+    private static Optional<Source> sharedSource(Source source) {
+        return StreamPosition.sharedId(Long.toString(source.streamId())).stream()
+                .mapToObj(id -> new Source(id, source.partition()))
+                .findAny();
+    }
+
+    /** The stream ids that come after a job's in its partition. A redriven job is never late. */
+    static List<Source> later(PlacedJob job) {
+        Progress progress = job.origin().progress();
+        if (progress == null || job.origin().original() != null) {
+            return List.of();
+        }
+        return progress.after(job.source().streamId()).stream()
+                .map(each -> new Source(each.id(), job.source().partition()))
+                .toList();
+    }
+
+    /** The furthest checkpoint up to an offset whose last job has this stream id. */
+    Optional<Checkpoint> furthest(JdbcStore store, Source source, long offset) {
+        DeviceKey own = own(source, ANY_DEVICE);
+        Stream<Checkpoint> shared =
+                Stream.ofNullable(shared(source, ANY_DEVICE))
+                        .flatMap(key -> store.furthest(key.generation(), offset).stream())
+                        .filter(row -> AppliedJobs.endsWith(row, own));
+        return Stream.concat(store.furthest(own.generation(), offset).stream(), shared)
+                .max(Comparator.comparingLong(Checkpoint::next));
     }
 
     private Event position(Source source, long offset, String key, Message message) {
@@ -105,8 +163,8 @@ final class Checkpoints {
         if (checkedStreams.contains(job.streamId())) {
             return;
         }
-        DeviceKey key =
-                event(new StreamPosition(Long.toString(job.streamId()), -1, 0, "pool:kind")).key();
+        Source source = new Source(job.streamId(), -1);
+        DeviceKey key = Objects.requireNonNullElse(shared(source, KIND), own(source, KIND));
         long wanted = group.ordersKeys() ? PER_KEY : PER_PARTITION;
         try (Lease<?> lease = store.acquire(List.of(key))) {
             long stored = lease.checkpoint(key).next();

@@ -13,6 +13,8 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -68,6 +70,14 @@ public final class DatabaseOptions implements OutputOptions {
     private @Nullable String checkpoint;
 
     @Option(
+            names = "--replace-database",
+            paramLabel = "ID",
+            description =
+                    "Move the group here from the database with this id, which the broker names"
+                            + " when it refuses a second one. Repeatable.")
+    private List<String> replaced = new ArrayList<>();
+
+    @Option(
             names = "--table-prefix",
             paramLabel = "PREFIX",
             description = "Starts the names of the checkpoints' tables (default: rotamq_).")
@@ -78,10 +88,11 @@ public final class DatabaseOptions implements OutputOptions {
         if (database == null) {
             require(
                     !atLeastOnce
+                            && replaced.isEmpty()
                             && Stream.of(sql, sqlFile, passwordFile, checkpoint, tablePrefix)
                                     .allMatch(Objects::isNull),
-                    "--sql, --sql-file, --database-password-file, --at-least-once, --checkpoint and"
-                            + " --table-prefix need --database");
+                    "--sql, --sql-file, --database-password-file, --at-least-once, --checkpoint,"
+                            + " --replace-database and --table-prefix need --database");
             return null;
         }
         require((sql == null) != (sqlFile == null), "--database needs either --sql or --sql-file");
@@ -89,6 +100,13 @@ public final class DatabaseOptions implements OutputOptions {
                 !atLeastOnce || checkpoint == null && tablePrefix == null,
                 "--at-least-once keeps no checkpoints, so it takes neither --checkpoint nor"
                         + " --table-prefix");
+        require(
+                replaced.stream().allMatch(id -> id.matches("[0-9a-f]{1,16}")),
+                "--replace-database takes the id that the broker's refusal names");
+        require(
+                !atLeastOnce || replaced.isEmpty(),
+                "--at-least-once names no database to the broker, so it needs no"
+                    + " --replace-database");
         DatabaseAddress address = DatabaseAddress.parse(database, System.getenv());
         address.warnings().forEach(log);
         if (passwordFile != null) {
@@ -103,6 +121,7 @@ public final class DatabaseOptions implements OutputOptions {
                         address.isPostgres()),
                 tablePrefix == null ? options : options.withTablePrefix(tablePrefix),
                 atLeastOnce ? null : Objects.requireNonNullElse(checkpoint, ""),
+                replaced,
                 log);
     }
 

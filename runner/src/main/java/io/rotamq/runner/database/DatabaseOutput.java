@@ -3,12 +3,14 @@ package io.rotamq.runner.database;
 import static io.rotamq.tools.client.OptionValues.require;
 
 import io.rotamq.runner.handler.Job;
+import io.rotamq.runner.handler.JobDatabase;
 import io.rotamq.runner.handler.JobGroup;
 import io.rotamq.runner.handler.Outcome;
 import io.rotamq.runner.output.Output;
 import io.rotamq.worker.jdbc.JdbcOptions;
 import io.rotamq.worker.jdbc.JdbcStore;
 import io.rotamq.worker.store.StoreException;
+import io.rotamq.worker.store.StoreIdentity;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -22,6 +24,7 @@ final class DatabaseOutput implements Output, BatchWriter.Database {
     private final DatabaseAddress address;
     private final JobStatement statement;
     private final @Nullable String checkpointName;
+    private final List<String> replaced;
     private final Consumer<String> log;
     private final JdbcStore store;
     private final RepeatLog repeats;
@@ -35,20 +38,24 @@ final class DatabaseOutput implements Output, BatchWriter.Database {
     /** How the broker knows these checkpoints. Empty until the database has been reached. */
     private volatile String qualifiedName = "";
 
+    private volatile @Nullable JobDatabase database;
     private volatile @Nullable Writer writer;
 
     /**
      * @param checkpointName null to keep no checkpoints, and so apply a job at least once
+     * @param replaced the ids of the databases whose place in the group it may take
      */
     DatabaseOutput(
             DatabaseAddress address,
             JobStatement statement,
             JdbcOptions options,
             @Nullable String checkpointName,
+            List<String> replaced,
             Consumer<String> log) {
         this.address = address;
         this.statement = statement;
         this.checkpointName = checkpointName;
+        this.replaced = List.copyOf(replaced);
         this.log = log;
         store = JdbcStore.of(address.url(), address::connect, options);
         needsDetails =
@@ -86,13 +93,18 @@ final class DatabaseOutput implements Output, BatchWriter.Database {
         return checkpointName == null ? null : qualifiedName;
     }
 
+    @Override
+    public @Nullable JobDatabase database() {
+        return database;
+    }
+
     /** Only at the start: tables that vanish later must not come back empty unnoticed. */
     private @Nullable String createTables() {
         try {
             store.createSchema();
-            qualifiedName =
-                    "%s:%s@%x"
-                            .formatted(tablePrefix, checkpointName, DatabaseId.of(store, address));
+            StoreIdentity identity = store.identity(address.url());
+            database = new JobDatabase(identity, replaced);
+            qualifiedName = "%s:%s@%s".formatted(tablePrefix, checkpointName, identity.id());
             return null;
         } catch (StoreException e) {
             return "cannot create the tables for checkpoints: " + cause(Failure.of(e));

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.rotamq.runner.handler.Job;
 import io.rotamq.runner.handler.JobGroup;
 import io.rotamq.worker.event.DeviceKey;
-import io.rotamq.worker.event.Event;
 import io.rotamq.worker.event.StreamPosition;
 import io.rotamq.worker.jdbc.JdbcStore;
 import io.rotamq.worker.position.AppliedJobs;
@@ -17,6 +16,7 @@ import java.net.URLDecoder;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -53,16 +53,22 @@ final class FormerStreams {
         }
         Map<String, String> first = new HashMap<>(metadata);
         first.put("key", metadata.getOrDefault(JobOrigin.FIRST_KEY, ""));
-        Event original =
+        JobOrigin then =
                 checkpoints(filter, metadata.getOrDefault(JobOrigin.FIRST_TYPE, ""))
                         .place(new Job(placed.job().payload(), first, null, 0))
-                        .original();
+                        .origin();
         JobOrigin origin = placed.origin();
         return new PlacedJob(
                 placed.job(),
                 placed.source(),
                 placed.position(),
-                new JobOrigin(original, origin.time(), origin.previous(), origin.progress()));
+                new JobOrigin(
+                        then.original(),
+                        origin.time(),
+                        origin.previous(),
+                        origin.progress(),
+                        origin.shared(),
+                        then.originalShared()));
     }
 
     /** Says once which jobs of former streams the database lacks, since no replay has them. */
@@ -98,8 +104,19 @@ final class FormerStreams {
     }
 
     private void checkPartition(String stream, Checkpoints checkpoints, StreamPosition last) {
+        var source = new Checkpoints.Source(Long.parseLong(last.streamId()), last.partition());
         Checkpoint furthest =
-                store.furthest(generation(checkpoints, last, last.partition()), Long.MAX_VALUE)
+                checkpoints
+                        .furthest(store, source, Long.MAX_VALUE)
+                        // The database may end under an earlier id.
+                        .or(
+                                () ->
+                                        Optional.ofNullable(checkpoints.shared(source, CHECKED))
+                                                .flatMap(
+                                                        key ->
+                                                                store.furthest(
+                                                                        key.generation(),
+                                                                        Long.MAX_VALUE)))
                         .orElse(null);
         if (furthest != null && furthest.next() > last.offset()) {
             return;

@@ -3,6 +3,7 @@ package io.rotamq.runner.database;
 import io.rotamq.runner.handler.Job;
 import io.rotamq.runner.handler.Outcome;
 import io.rotamq.worker.event.DeviceKey;
+import io.rotamq.worker.event.Event;
 import io.rotamq.worker.jdbc.JdbcStore;
 import io.rotamq.worker.jdbc.JdbcTransaction;
 import io.rotamq.worker.position.AppliedJobs;
@@ -17,8 +18,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Applies each job once, by committing its checkpoint with the rows. */
 final class GatedWriter implements Writer {
@@ -61,8 +64,9 @@ final class GatedWriter implements Writer {
         }
         List<LostCommits.Commit> expected = lostCommits.expected(jobs, checkpoints);
         List<DeviceKey> read =
-                expected.stream()
-                        .map(each -> each.position().key())
+                Stream.concat(
+                                expected.stream().flatMap(LostCommits.Commit::keys),
+                                jobs.stream().flatMap(this::otherKeys))
                         .filter(key -> !keys.contains(key))
                         .distinct()
                         .toList();
@@ -75,22 +79,24 @@ final class GatedWriter implements Writer {
             }
         }
         if (!lost.isEmpty()) {
-            lostCommits.found(lost, checkpoints.isPerKey());
+            lostCommits.found(lost, checkpoints);
             return batch.stream().map(_ -> Outcome.DEFERRED).toList();
         }
         lostCommits.committed(jobs, matches);
         return outcomes(jobs, matches, trial);
     }
 
-    private static List<Match> commit(
-            List<PlacedJob> jobs, Trial trial, Lease<JdbcTransaction> lease) {
-        AppliedJobs applied = new AppliedJobs(lease);
+    private List<Match> commit(List<PlacedJob> jobs, Trial trial, Lease<JdbcTransaction> lease) {
+        AppliedJobs applied = new AppliedJobs(lease, key -> isAbsent(key, lease));
         List<Match> matches = new ArrayList<>(jobs.size());
         List<Job> due = new ArrayList<>(jobs.size());
         for (PlacedJob each : jobs) {
             Match match = applied.match(each.position(), each.origin());
             if (match == Match.CONFLICT) {
                 throw conflict(each.job());
+            }
+            if (match == Match.NEW && isOvertaken(each, lease)) {
+                match = Match.LEFT_OUT;
             }
             if (match == Match.NEW) {
                 applied.pass(each.position(), each.origin());
@@ -114,14 +120,48 @@ final class GatedWriter implements Writer {
         return matches;
     }
 
+    /** The checkpoints that a job's lease reads without locking them. */
+    private Stream<DeviceKey> otherKeys(PlacedJob job) {
+        String device = job.position().device();
+        Stream<DeviceKey> later =
+                Checkpoints.later(job).stream()
+                        .flatMap(
+                                id ->
+                                        Stream.of(
+                                                checkpoints.own(id, device),
+                                                checkpoints.shared(id, device)))
+                        .filter(Objects::nonNull);
+        return Stream.concat(Stream.of(job.position().key(), job.original().key()), later);
+    }
+
+    private static boolean isAbsent(DeviceKey key, Lease<?> lease) {
+        return lease.checkpoint(key).next() == Checkpoint.UNKNOWN;
+    }
+
+    /** Whether jobs of its key or partition have been applied under later stream ids. */
+    private boolean isOvertaken(PlacedJob job, Lease<?> lease) {
+        Event position = job.position();
+        for (Checkpoints.Source id : Checkpoints.later(job)) {
+            DeviceKey own = checkpoints.own(id, position.device());
+            DeviceKey shared = checkpoints.shared(id, position.device());
+            if (!isAbsent(own, lease)
+                    || (shared != null
+                            && AppliedJobs.hasLater(
+                                    lease.checkpoint(shared), position.sequence(), own))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static IllegalArgumentException conflict(Job job) {
         return new IllegalArgumentException(
                 "job "
                         + job.id()
                         + " does not match the jobs that the database has applied under such ids."
-                        + " Two brokers that began with one copy of a data directory give their"
-                        + " jobs the same ids. Start this broker's runners with a --checkpoint NAME"
-                        + " of their own, or make such a copy with rotamq restore");
+                        + " A broker that was cloned with its memory gives its jobs the ids of the"
+                        + " original's. Start this broker's runners with a --checkpoint NAME of"
+                        + " their own");
     }
 
     private List<Outcome> outcomes(List<PlacedJob> jobs, List<Match> matches, Trial trial) {

@@ -2,6 +2,7 @@ package io.rotamq.runner.database;
 
 import io.rotamq.runner.database.Checkpoints.Source;
 import io.rotamq.runner.handler.Outcome;
+import io.rotamq.worker.event.DeviceKey;
 import io.rotamq.worker.event.Event;
 import io.rotamq.worker.jdbc.JdbcStore;
 import io.rotamq.worker.position.AppliedJobs;
@@ -10,12 +11,14 @@ import io.rotamq.worker.position.Progress;
 import io.rotamq.worker.store.Checkpoint;
 import io.rotamq.worker.store.Lease;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +35,7 @@ final class LostCommits {
     private final Consumer<String> log;
 
     /** This runner's last commit in each partition. */
-    private final Map<Source, Event> own = new HashMap<>();
+    private final Map<Partition, PlacedJob> own = new HashMap<>();
 
     /** The losses whose replay has not begun. */
     private final Map<Partition, Loss> losses = new HashMap<>();
@@ -45,7 +48,7 @@ final class LostCommits {
      */
     private boolean hasCopy;
 
-    /** With the jobs from before and after a restore of the broker, which share a cursor. */
+    /** With the jobs of all its stream ids, which share a cursor. */
     private record Partition(@Nullable String stream, int index) {
         static Partition of(PlacedJob job) {
             return new Partition(job.job().stream(), job.source().partition());
@@ -57,9 +60,14 @@ final class LostCommits {
      *
      * @param witness a job of the same partition that is about to be written
      */
-    record Commit(Event position, PlacedJob witness) {
+    record Commit(long streamId, Event position, @Nullable DeviceKey shared, PlacedJob witness) {
+        Stream<DeviceKey> keys() {
+            return Stream.concat(Stream.of(position.key()), Stream.ofNullable(shared));
+        }
+
         boolean isMissingFrom(Lease<?> lease) {
-            return AppliedJobs.lacks(lease.checkpoint(position.key()), position.sequence());
+            return AppliedJobs.lacks(lease.checkpoint(position.key()), position.sequence())
+                    && (shared == null || !AppliedJobs.mayHave(lease.checkpoint(shared), position));
         }
     }
 
@@ -81,18 +89,31 @@ final class LostCommits {
 
     /** What the transaction of these jobs must find. */
     synchronized List<Commit> expected(List<PlacedJob> jobs, Checkpoints checkpoints) {
-        Map<Source, PlacedJob> latest = new HashMap<>();
-        jobs.forEach(job -> latest.put(job.source(), job));
+        Map<Partition, PlacedJob> latest = new HashMap<>();
+        jobs.forEach(job -> latest.put(Partition.of(job), job));
         List<Commit> commits = new ArrayList<>();
         for (PlacedJob job : latest.values()) {
-            Event last = own.get(job.source());
-            if (last != null && last.generation() == job.position().generation()) {
-                commits.add(new Commit(last, job));
+            int partition = job.source().partition();
+            PlacedJob last = own.get(Partition.of(job));
+            if (last != null
+                    && last.position()
+                            .key()
+                            .equals(checkpoints.own(last.source(), last.position().device()))) {
+                commits.add(
+                        new Commit(
+                                last.source().streamId(),
+                                last.position(),
+                                last.origin().shared(),
+                                job));
             }
             Progress progress = job.origin().progress();
             for (Progress.Done done :
                     progress == null || hasCopy ? List.<Progress.Done>of() : progress.done()) {
-                commits.add(new Commit(checkpoints.position(done, job.source().partition()), job));
+                Event position = checkpoints.position(done, partition);
+                DeviceKey shared =
+                        checkpoints.shared(
+                                new Source(done.streamId(), partition), position.device());
+                commits.add(new Commit(done.streamId(), position, shared, job));
             }
         }
         return commits;
@@ -101,37 +122,50 @@ final class LostCommits {
     synchronized void committed(List<PlacedJob> jobs, List<Match> matches) {
         for (int i = 0; i < jobs.size(); i++) {
             if (matches.get(i) == Match.NEW) {
-                own.put(jobs.get(i).source(), jobs.get(i).position());
+                own.put(Partition.of(jobs.get(i)), jobs.get(i));
             }
         }
     }
 
     /** Finds out how far back the database has gone. */
-    void found(List<Commit> lost, boolean perKey) {
-        Map<Source, Commit> oldest = new HashMap<>();
-        for (Commit each : lost) {
-            oldest.merge(
-                    each.witness().source(),
-                    each,
-                    (a, b) -> a.position().sequence() <= b.position().sequence() ? a : b);
-        }
-        for (Commit each : oldest.values()) {
-            Event position = each.position();
+    void found(List<Commit> lost, Checkpoints checkpoints) {
+        lost.stream()
+                .sorted(Comparator.comparingLong(each -> each.position().sequence()))
+                .forEach(each -> found(each, checkpoints));
+    }
+
+    /** Looks for the last checkpoint before a lost job, which may have an earlier stream id. */
+    private void found(Commit lost, Checkpoints checkpoints) {
+        Progress progress = lost.witness().origin().progress();
+        List<Progress.Span> spans =
+                new ArrayList<>(progress == null ? List.of() : progress.before(lost.streamId()));
+        long start =
+                spans.isEmpty()
+                        ? 0
+                        : Objects.requireNonNull(progress).spans().get(spans.size()).offset();
+        spans.add(new Progress.Span(start, lost.streamId()));
+        // A checkpoint can reach beyond the end of its id, if the broker has gone back in time.
+        long end = lost.position().sequence();
+        for (Progress.Span span : spans.reversed()) {
+            Source source = new Source(span.id(), lost.witness().source().partition());
             Checkpoint furthest =
-                    store.furthest(position.generation(), position.sequence()).orElse(null);
-            long certain = furthest == null ? 0 : furthest.next();
-            // Keys advance unevenly, so only the group's position of that time is safe for all.
-            found(
-                    each,
-                    perKey && furthest != null ? AppliedJobs.position(furthest) : certain,
-                    certain);
+                    checkpoints.furthest(store, source, lost.position().sequence()).orElse(null);
+            if (furthest != null) {
+                // Keys advance unevenly, so only the group's position of that time is safe for all.
+                long from =
+                        checkpoints.isPerKey() ? AppliedJobs.position(furthest) : furthest.next();
+                found(lost, Math.min(from, end), Math.min(furthest.next(), end));
+                return;
+            }
+            end = span.offset();
         }
+        found(lost, 0, end);
     }
 
     private synchronized void found(Commit lost, long from, long certain) {
         Source source = lost.witness().source();
         Progress progress = lost.witness().origin().progress();
-        own.remove(source);
+        own.remove(Partition.of(lost.witness()));
         String lacks =
                 "the database has gone back in time, as after a restore or a failover: it lacks"
                         + " finished jobs of partition "

@@ -31,6 +31,11 @@ public interface JobHandler extends AutoCloseable {
     /** Throws IllegalArgumentException if it cannot work in that group. On the event loop. */
     default void joined(JobGroup group) {}
 
+    /** Null unless it keeps checkpoints in a database, and has reached that. */
+    default @Nullable JobDatabase database() {
+        return null;
+    }
+
     /** The name of the checkpoints that it keeps; null if it keeps none. */
     default @Nullable String checkpointName() {
         return null;

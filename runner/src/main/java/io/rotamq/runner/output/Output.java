@@ -1,6 +1,7 @@
 package io.rotamq.runner.output;
 
 import io.rotamq.runner.handler.Job;
+import io.rotamq.runner.handler.JobDatabase;
 import io.rotamq.runner.handler.JobGroup;
 import io.rotamq.runner.handler.Outcome;
 import java.util.List;
@@ -23,6 +24,11 @@ public interface Output extends AutoCloseable {
      * status 2.
      */
     default void joined(JobGroup group) {}
+
+    /** Null unless it keeps checkpoints in a database, and has reached that. */
+    default @Nullable JobDatabase database() {
+        return null;
+    }
 
     /** The name of the checkpoints that it keeps; null if it keeps none. */
     default @Nullable String checkpointName() {

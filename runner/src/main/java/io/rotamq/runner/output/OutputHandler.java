@@ -3,6 +3,7 @@ package io.rotamq.runner.output;
 import io.netty.channel.EventLoop;
 import io.rotamq.runner.handler.Execution;
 import io.rotamq.runner.handler.Job;
+import io.rotamq.runner.handler.JobDatabase;
 import io.rotamq.runner.handler.JobGroup;
 import io.rotamq.runner.handler.JobHandler;
 import io.rotamq.runner.handler.Outcome;
@@ -48,6 +49,11 @@ public final class OutputHandler implements JobHandler {
     @Override
     public void joined(JobGroup group) {
         output.joined(group);
+    }
+
+    @Override
+    public @Nullable JobDatabase database() {
+        return output.database();
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.rotamq.core.stream.jobs.JobFilter;
 import io.rotamq.core.stream.jobs.JobReply;
 import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.jobs.JobRequest.Action;
+import io.rotamq.core.stream.log.StreamIds;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -131,10 +132,11 @@ record GroupJobs(Streams streams, StreamDefinition stream, SubscriptionDefinitio
 
     /**
      * Looks in every partition for a job of a stream that the group has left, which is here only if
-     * it has been redriven. A stream's id is the time of its creation.
+     * it has been redriven.
      */
     Optional<JobSnapshot> fromEarlierStream(JobId id, Duration patience) throws StreamException {
-        if (id.stream() == PartitionJobs.ANY_STREAM_ID || id.stream() >= stream.id()) {
+        if (id.stream() == PartitionJobs.ANY_STREAM_ID
+                || StreamIds.belongsTo(id.stream(), stream.id())) {
             return Optional.empty();
         }
         long deadline = System.nanoTime() + patience.toNanos();

@@ -11,6 +11,7 @@ import io.rotamq.core.stream.dispatch.JobSnapshot;
 import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.jobs.JobFilter;
 import io.rotamq.core.stream.jobs.JobRequest.Action;
+import io.rotamq.core.stream.log.StreamIds;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -74,7 +75,8 @@ public record JobRequests(Streams streams, StreamService service) {
     /** A job that waits for the end of its group's change; null if the id names none. */
     private @Nullable JobSnapshot laterJob(GroupJobs jobs, JobId id) throws StreamException {
         for (StreamDefinition stream : streams.catalog().laterStreams(jobs.subscription())) {
-            if (stream.id() == id.stream() && id.partition() < stream.partitions()) {
+            if (StreamIds.belongsTo(id.stream(), stream.id())
+                    && id.partition() < stream.partitions()) {
                 Position from = new Position.Offset(id.offset());
                 return service.read(stream.name(), id.partition(), from, 1).stream()
                         .filter(record -> record.offset() == id.offset())

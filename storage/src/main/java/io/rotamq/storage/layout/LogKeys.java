@@ -7,9 +7,8 @@ import java.util.Arrays;
 
 /**
  * The keys of one log. Each starts with the length and name of the log. Then follows the key of a
- * {@link LogChunk} (kind LOG), or {@code m} for the epoch, the first offset and any {@link
- * RestoreMark}, {@code c} and the name of a cursor, or {@code r} and the key of a row (all of kind
- * CURSOR).
+ * {@link LogChunk} (kind LOG), or {@code m} for the epoch and the first offset, {@code c} and the
+ * name of a cursor, or {@code r} and the key of a row (all of kind CURSOR).
  */
 public final class LogKeys {
     private static final int META = 'm';

@@ -7,17 +7,23 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Where a RotaMQ stream has stored a message.
  *
- * @param streamId changes when the stream is deleted and created again
+ * @param streamId changes each time that a broker opens the partition
  * @param key the stream's key of the message
  */
 public record StreamPosition(String streamId, int partition, long offset, String key) {
     private static final Pattern JOB_ID = Pattern.compile("(\\d+)-(\\d{1,9})-(\\d{1,18})");
+
+    /** Such ids of one stream leave the same remainder when divided by {@link #MODULUS}. */
+    private static final Pattern SHARING_ID = Pattern.compile("\\d{16}");
+
+    private static final long MODULUS = 999_983;
 
     /**
      * Reads the last occurrence of each user property, because a publisher may use the same names.
@@ -52,6 +58,16 @@ public record StreamPosition(String streamId, int partition, long offset, String
     public Event event(Message message) {
         long generation = ByteBuffer.wrap(digest(streamId + "/" + partition)).getLong() >>> 1;
         return Event.of(device(key), generation, offset, message);
+    }
+
+    /**
+     * What all ids of a stream have in common, as a negative number. Empty for an id of another
+     * form, as older stores have them.
+     */
+    public static OptionalLong sharedId(String streamId) {
+        return SHARING_ID.matcher(streamId).matches()
+                ? OptionalLong.of(-1 - Long.parseLong(streamId) % MODULUS)
+                : OptionalLong.empty();
     }
 
     /** The device of {@link #event}. */

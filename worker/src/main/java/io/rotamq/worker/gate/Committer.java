@@ -47,7 +47,7 @@ final class Committer<T extends Transaction> {
         try (Lease<T> lease = store.acquire(keys)) {
             admission =
                     settings.usesPositions()
-                            ? new PositionAdmission<>(settings, lease)
+                            ? new PositionAdmission<>(settings, lease, store)
                             : new SequenceAdmission<>(settings, lease, keys);
             result = admit(batch, admission, lease, progress);
         }
@@ -130,7 +130,7 @@ final class Committer<T extends Transaction> {
         Set<DeviceKey> keys = new TreeSet<>();
         for (Prepared<T> record : batch) {
             if (settings.usesPositions()) {
-                PositionAdmission.keys(record, keys::add);
+                PositionAdmission.keys(record, store, keys::add);
             } else {
                 keys.add(SequenceAdmission.key(settings, record.event));
             }

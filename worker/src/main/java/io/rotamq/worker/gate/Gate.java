@@ -8,9 +8,11 @@ import io.rotamq.worker.gate.GateSettings.Mode;
 import io.rotamq.worker.store.CheckpointStore;
 import io.rotamq.worker.store.Lease;
 import io.rotamq.worker.store.StoreException;
+import io.rotamq.worker.store.StoreIdentity;
 import io.rotamq.worker.store.Transaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
@@ -140,6 +142,11 @@ public final class Gate<T extends Transaction> {
     /** Whether {@link #prepare} runs application code, and is worth a thread. */
     public boolean hasPreparation() {
         return hasPreparation;
+    }
+
+    /** As {@link CheckpointStore#identity}. */
+    public Optional<StoreIdentity> storeIdentity() {
+        return store.identity();
     }
 
     /** Whether {@link #commit} takes more than one record. */

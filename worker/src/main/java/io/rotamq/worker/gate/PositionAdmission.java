@@ -5,6 +5,7 @@ import io.rotamq.worker.event.Event;
 import io.rotamq.worker.position.AppliedJobs;
 import io.rotamq.worker.position.JobOrigin;
 import io.rotamq.worker.store.Checkpoint;
+import io.rotamq.worker.store.CheckpointStore;
 import io.rotamq.worker.store.Lease;
 import io.rotamq.worker.store.Transaction;
 import java.util.ArrayList;
@@ -15,24 +16,31 @@ import java.util.function.Consumer;
 final class PositionAdmission<T extends Transaction> implements Committer.Admission<T> {
     private final GateSettings settings;
     private final Lease<T> lease;
+    private final CheckpointStore<T> store;
     private final AppliedJobs applied;
     private final List<Consumer<Reporter>> reports = new ArrayList<>();
 
-    PositionAdmission(GateSettings settings, Lease<T> lease) {
+    PositionAdmission(GateSettings settings, Lease<T> lease, CheckpointStore<T> store) {
+        this.store = store;
         this.settings = settings;
         this.lease = lease;
         applied = new AppliedJobs(lease);
     }
 
     /** Names the checkpoints that the lease must hold for this record. */
-    static void keys(Prepared<?> record, Consumer<DeviceKey> keys) {
-        AppliedJobs.keys(record.event, JobOrigin.of(record.event), keys);
+    static void keys(Prepared<?> record, CheckpointStore<?> store, Consumer<DeviceKey> keys) {
+        AppliedJobs.keys(record.event, origin(record.event, store), keys);
+    }
+
+    private static JobOrigin origin(Event event, CheckpointStore<?> store) {
+        JobOrigin origin = JobOrigin.of(event);
+        return store.reachesOtherRows() ? origin : origin.unshared();
     }
 
     @Override
     public Outcome admit(Prepared<T> record) throws Exception {
         Event event = record.event;
-        JobOrigin origin = JobOrigin.of(event);
+        JobOrigin origin = origin(event, store);
         return switch (applied.match(event, origin)) {
             case NEW -> apply(record, origin);
             case LEFT_OUT -> {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One database transaction that holds its devices' checkpoint rows. Used by one thread. */
@@ -22,6 +23,7 @@ final class JdbcLease implements Lease<JdbcTransaction> {
     private final Dialect dialect;
     private final Sql sql;
     private final Map<DeviceKey, Schema.Locked> rows = new HashMap<>();
+    private final Set<DeviceKey> unlocked;
     private final JdbcTransaction transaction;
 
     JdbcLease(
@@ -33,6 +35,7 @@ final class JdbcLease implements Lease<JdbcTransaction> {
         this.connections = connections;
         this.dialect = dialect;
         this.sql = sql;
+        unlocked = Set.copyOf(read);
         long token = 0;
         read.forEach(key -> rows.put(key, new Schema.Locked(Checkpoint.initial(key), 0, 0)));
         for (Schema.Locked row : dialect.lock(sql, keys, read)) {
@@ -146,7 +149,10 @@ final class JdbcLease implements Lease<JdbcTransaction> {
         }
         List<Checkpoint> owned = new ArrayList<>(checkpoints.size());
         List<Checkpoint> others = new ArrayList<>();
-        checkpoints.forEach(each -> (rows.containsKey(each.key()) ? owned : others).add(each));
+        for (Checkpoint each : checkpoints) {
+            boolean locked = rows.containsKey(each.key()) && !unlocked.contains(each.key());
+            (locked ? owned : others).add(each);
+        }
         if (!others.isEmpty()) {
             dialect.store(sql, others);
         }

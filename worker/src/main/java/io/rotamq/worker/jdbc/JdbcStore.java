@@ -6,6 +6,7 @@ import io.rotamq.worker.store.CheckpointStore;
 import io.rotamq.worker.store.DeadLetter;
 import io.rotamq.worker.store.Lease;
 import io.rotamq.worker.store.StoreException;
+import io.rotamq.worker.store.StoreIdentity;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -216,6 +217,18 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
                 });
     }
 
+    @Override
+    public Optional<StoreIdentity> identity() {
+        StringBuilder url = new StringBuilder();
+        transact(transaction -> url.append(transaction.connection().getMetaData().getURL()));
+        return Optional.of(identity(url.toString()));
+    }
+
+    /** Like {@link #identity()}, where the driver has another URL than the user has given. */
+    public StoreIdentity identity(String url) {
+        return DatabaseId.of(this, url);
+    }
+
     /** Ends the transactions that have outlasted their lease without the database noticing. */
     public void endExpiredLeases() {
         inTransaction(dialect::endExpiredLeases);
@@ -229,7 +242,7 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
     /**
      * Like {@link #acquire(List)}, and reads further checkpoints in the same statement.
      *
-     * @param read other keys, which the lease neither locks nor creates, and must not commit
+     * @param read other keys, which the lease neither locks nor creates
      */
     public Lease<JdbcTransaction> acquire(List<DeviceKey> keys, List<DeviceKey> read) {
         Sql sql = connections.borrow();
@@ -239,6 +252,11 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
             connections.release(sql);
             throw e;
         }
+    }
+
+    @Override
+    public boolean reachesOtherRows() {
+        return true;
     }
 
     @Override

@@ -7,12 +7,19 @@ import io.rotamq.worker.store.Lease;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * What a store knows about the jobs that it has applied, during one lease. A job has been applied
  * if its checkpoint has passed its offset, unless a row of its own says otherwise. Nothing is ever
  * forgotten. An original and its redriven copies are one job.
+ *
+ * <p>A partition's {@code stream-id} changes at each start of its broker. So all of its ids share
+ * one checkpoint, whose ranges are {@linkplain #mark marked} with them. A broker that has gone back
+ * in time uses offsets again, and such jobs go into a checkpoint of their own id. That is also
+ * where a worker of release 1.2 keeps all jobs.
  */
 public final class AppliedJobs {
     /** With so many ranges, a checkpoint moves them into a page. */
@@ -25,16 +32,29 @@ public final class AppliedJobs {
     private final Map<DeviceKey, PassedOffsets> passed = new HashMap<>();
     private final Map<DeviceKey, Checkpoint> changes = new HashMap<>();
 
+    /** Says of an id's own checkpoint that it has been looked for, and was not there. */
+    private final Predicate<DeviceKey> absent;
+
     public AppliedJobs(Lease<?> lease) {
+        this(lease, key -> false);
+    }
+
+    public AppliedJobs(Lease<?> lease, Predicate<DeviceKey> absent) {
         this.lease = lease;
+        this.absent = absent;
+    }
+
+    /** What stands in a shared checkpoint for the id with this checkpoint of its own. */
+    static int mark(DeviceKey own) {
+        return Math.max(1, Long.hashCode(own.generation()) >>> 1);
     }
 
     /** Names the checkpoints that the lease must hold for a job. */
     public static void keys(Event job, JobOrigin origin, Consumer<DeviceKey> keys) {
-        keys.accept(job.key());
+        keys.accept(Objects.requireNonNullElse(origin.shared(), job.key()));
         Event original = origin.original();
         if (original != null) {
-            keys.accept(original.key());
+            keys.accept(Objects.requireNonNullElse(origin.originalShared(), original.key()));
             keys.accept(JobCheckpoints.key(original));
         }
     }
@@ -44,6 +64,23 @@ public final class AppliedJobs {
         OffsetHistory history = new OffsetHistory(checkpoint.history());
         return offset >= Math.max(history.archivedBelow, history.assumedBelow)
                 && !history.ranges.contains(offset);
+    }
+
+    /** Whether a shared checkpoint has passed a job, or may have among its older ranges. */
+    public static boolean mayHave(Checkpoint shared, Event job) {
+        OffsetRanges ranges = new OffsetHistory(shared.history()).ranges;
+        return !lacks(shared, job.sequence())
+                && !ranges.hasOtherWriter(job.sequence(), mark(job.key()));
+    }
+
+    /** Whether the last job of a shared checkpoint has the id with this checkpoint of its own. */
+    public static boolean endsWith(Checkpoint shared, DeviceKey own) {
+        return new OffsetHistory(shared.history()).ranges.lastWriter() == mark(own);
+    }
+
+    /** Whether a shared checkpoint has jobs after an offset, of the id with this checkpoint. */
+    public static boolean hasLater(Checkpoint shared, long offset, DeviceKey own) {
+        return new OffsetHistory(shared.history()).ranges.hasLater(offset, mark(own));
     }
 
     /** The group had finished all jobs before this offset when the checkpoint was committed. */
@@ -56,8 +93,14 @@ public final class AppliedJobs {
         if (original != null) {
             return matchRedriven(job, origin, original);
         }
-        PassedOffsets offsets = passed(job);
+        PassedOffsets offsets = passed(job, origin);
         Match match = offsets.match(job, origin);
+        DeviceKey shared = origin.shared();
+        if (match == Match.NEW
+                && shared != null
+                && held(shared).hasLater(job.sequence(), mark(job.key()))) {
+            return Match.LEFT_OUT;
+        }
         if (match == Match.LEFT_OUT && offsets.isArchived(job.sequence()) && hasOwnRow(job)) {
             return Match.COPY;
         }
@@ -72,10 +115,11 @@ public final class AppliedJobs {
         boolean refused = JobCheckpoints.isRefused(own);
         Event tried = refused ? job : original;
         if (!JobCheckpoints.isApplied(own)) {
-            if (!passed(tried).contains(tried.sequence())) {
+            JobOrigin known = refused ? origin : origin.ofOriginal(original);
+            if (!passed(tried, known).contains(tried.sequence())) {
                 return Match.NEW;
             }
-            if (passed(job).hasOtherJob(job, origin)) {
+            if (passed(job, origin).hasOtherJob(job, origin)) {
                 return Match.CONFLICT;
             }
         }
@@ -101,12 +145,12 @@ public final class AppliedJobs {
         if (original != null) {
             put(JobCheckpoints.applied(original));
             // A seek or a restore can deliver it at its first position again.
-            add(original, new JobOrigin(null, origin.time(), original.sequence() - 1, null), true);
+            add(original, origin.ofOriginal(original), true);
         }
     }
 
     private void add(Event job, JobOrigin origin, boolean dated) {
-        PassedOffsets offsets = passed(job);
+        PassedOffsets offsets = passed(job, origin);
         if (offsets.isArchived(job.sequence())) {
             put(JobCheckpoints.applied(job));
         } else {
@@ -123,8 +167,47 @@ public final class AppliedJobs {
         changes.put(job.key(), job);
     }
 
-    private PassedOffsets passed(Event job) {
-        return passed.computeIfAbsent(job.key(), key -> new PassedOffsets(key, lease, changes));
+    /** The checkpoint that has a job, or else is to get it. */
+    private PassedOffsets passed(Event job, JobOrigin origin) {
+        DeviceKey key = origin.shared();
+        if (key == null) {
+            return held(job.key());
+        }
+        PassedOffsets shared = held(key);
+        long offset = job.sequence();
+        int mark = mark(job.key());
+        if (offset >= shared.next()) {
+            boolean unused = shared.lastWriter() == mark || absent.test(job.key());
+            return unused || offset >= own(job.key()).next() ? shared : own(job.key());
+        }
+        if (shared.has(offset, mark)) {
+            return shared;
+        }
+        PassedOffsets own = own(job.key());
+        boolean fits =
+                !shared.isArchived(offset)
+                        && !shared.contains(offset)
+                        && shared.hasLater(offset, mark);
+        return fits && own.next() == 0 ? shared : own;
+    }
+
+    private PassedOffsets held(DeviceKey key) {
+        return passed.computeIfAbsent(
+                key, k -> new PassedOffsets(lease.checkpoint(k), lease, changes));
+    }
+
+    /** The lock on the shared checkpoint covers it. */
+    private PassedOffsets own(DeviceKey key) {
+        return passed.computeIfAbsent(
+                key,
+                k -> {
+                    Checkpoint row = lease.ceiling(k);
+                    boolean found = row != null && row.key().equals(k);
+                    return new PassedOffsets(
+                            found ? Objects.requireNonNull(row) : Checkpoint.initial(k),
+                            lease,
+                            changes);
+                });
     }
 
     /** The rows to commit. */

@@ -65,6 +65,20 @@ final class OffsetRanges {
         return passed != writer && passed != UNKNOWN_WRITER && writer != UNKNOWN_WRITER;
     }
 
+    /** Whether a range of that writer begins after an offset. */
+    boolean hasLater(long offset, int writer) {
+        for (int i = size - 1; i >= 0 && bounds[2 * i] > offset; i--) {
+            if (writers[i] == writer) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    int lastWriter() {
+        return size == 0 ? UNKNOWN_WRITER : writers[size - 1];
+    }
+
     /** How many bounds are at or below the offset; odd if it lies within a range. */
     private int boundsUpTo(long offset) {
         int count = 2 * size;

@@ -28,17 +28,19 @@ final class PassedOffsets {
     /**
      * @param changes takes the rows to commit
      */
-    PassedOffsets(DeviceKey key, Lease<?> lease, Map<DeviceKey, Checkpoint> changes) {
-        this.key = key;
+    PassedOffsets(Checkpoint row, Lease<?> lease, Map<DeviceKey, Checkpoint> changes) {
+        this.key = row.key();
         this.lease = lease;
         this.changes = changes;
-        history = new OffsetHistory(lease.checkpoint(key).history());
+        history = new OffsetHistory(row.history());
     }
 
     /** For a job that was not redriven, whose time is therefore that of its position. */
     Match match(Event job, JobOrigin origin) {
         long offset = job.sequence();
-        int age = origin.time() == 0 || history.time == 0 ? 0 : compareTime(origin);
+        // An id that shares a checkpoint is never used again, so nothing has to be guessed.
+        boolean exact = origin.shared() != null;
+        int age = exact || origin.time() == 0 || history.time == 0 ? 0 : compareTime(origin);
         if (offset >= history.next()) {
             // Without a fork, an older time only shows that the broker's clock was corrected.
             return age < 0 && history.forked ? Match.CONFLICT : Match.NEW;
@@ -60,8 +62,8 @@ final class PassedOffsets {
         int digest = ranges.digest(offset);
         boolean differs =
                 (digest != OffsetRanges.UNKNOWN_DIGEST && digest != job.message().digest())
-                        || ranges.hasOtherWriter(offset, origin.writer())
-                        || isStoredByTwoRuns(offset, progress);
+                        || ranges.hasOtherWriter(offset, origin.writer(job))
+                        || (!exact && isStoredByTwoRuns(offset, progress));
         return differs ? Match.CONFLICT : Match.COPY;
     }
 
@@ -83,7 +85,24 @@ final class PassedOffsets {
 
     /** Whether the job that was passed at this job's offset is known to be another. */
     boolean hasOtherJob(Event job, JobOrigin origin) {
-        return rangesAt(job.sequence()).hasOtherWriter(job.sequence(), origin.writer());
+        return rangesAt(job.sequence()).hasOtherWriter(job.sequence(), origin.writer(job));
+    }
+
+    /** Whether it has passed this very job, and no other at its offset. */
+    boolean has(long offset, int writer) {
+        return contains(offset) && !rangesAt(offset).hasOtherWriter(offset, writer);
+    }
+
+    boolean hasLater(long offset, int writer) {
+        return history.ranges.hasLater(offset, writer);
+    }
+
+    int lastWriter() {
+        return history.ranges.lastWriter();
+    }
+
+    long next() {
+        return history.next();
     }
 
     boolean isArchived(long offset) {
@@ -107,7 +126,7 @@ final class PassedOffsets {
             history.position = progress == null ? history.position : progress.position();
         }
         history.ranges.add(
-                job.sequence(), origin.previous(), job.message().digest(), origin.writer());
+                job.sequence(), origin.previous(), job.message().digest(), origin.writer(job));
         changed = true;
     }
 

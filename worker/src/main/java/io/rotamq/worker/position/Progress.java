@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param done jobs that were done under that name, so that the worker's database must have them
  * @param writer differs for the jobs that two copies of a broker have stored at one offset; 0 if
  *     unknown
+ * @param spans those of the job's {@code stream-id} and of some before and after it, in order;
+ *     empty if the partition has no other
  */
 public record Progress(
         long previousOfKey,
@@ -30,7 +32,8 @@ public record Progress(
         long position,
         long firstDone,
         List<Done> done,
-        int writer) {
+        int writer,
+        List<Span> spans) {
     /** The user property of the request and of the jobs. */
     public static final String PROPERTY = "rotamq-progress";
 
@@ -58,10 +61,33 @@ public record Progress(
                     in.number(),
                     in.number(),
                     in.done(),
-                    in.hasMore() ? (int) in.number() : 0);
+                    in.hasMore() ? (int) in.number() : 0,
+                    in.spans());
         } catch (NumberFormatException | IndexOutOfBoundsException e) {
             return null;
         }
+    }
+
+    /** Where a {@code stream-id} begins in the partition. */
+    public record Span(long offset, long id) {}
+
+    /** The spans that come after that of an id; none if it is not named. */
+    public List<Span> after(long id) {
+        int index = indexOf(id);
+        return index < 0 ? List.of() : spans.subList(index + 1, spans.size());
+    }
+
+    /** The spans that come before that of an id. */
+    public List<Span> before(long id) {
+        return spans.subList(0, Math.max(0, indexOf(id)));
+    }
+
+    private int indexOf(long id) {
+        int index = spans.size() - 1;
+        while (index >= 0 && spans.get(index).id() != id) {
+            index--;
+        }
+        return index;
     }
 
     private static final class Fields {
@@ -82,6 +108,14 @@ public record Progress(
             long number = Long.parseLong(text, at, end, 10);
             at = end + 1;
             return number;
+        }
+
+        List<Span> spans() {
+            List<Span> spans = new ArrayList<>(0);
+            while (hasMore()) {
+                spans.add(new Span(number(), number()));
+            }
+            return spans;
         }
 
         List<Done> done() {

@@ -17,6 +17,11 @@ public interface CheckpointStore<T extends Transaction> {
      */
     Lease<T> acquire(List<DeviceKey> keys);
 
+    /** Whether all of its leases {@linkplain Lease#reachesOtherRows do}. */
+    default boolean reachesOtherRows() {
+        return false;
+    }
+
     /** Whether a rollback undoes effects. Only then may several records share a transaction. */
     boolean rollsBackEffects();
 
@@ -35,4 +40,9 @@ public interface CheckpointStore<T extends Transaction> {
     List<DeadLetter> deadLetters(int limit);
 
     void deleteDeadLetter(long id);
+
+    /** Empty for a store that does not outlive its process. */
+    default Optional<StoreIdentity> identity() {
+        return Optional.empty();
+    }
 }

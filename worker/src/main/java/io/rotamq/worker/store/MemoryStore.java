@@ -75,6 +75,11 @@ public final class MemoryStore implements CheckpointStore<Transaction> {
     }
 
     @Override
+    public boolean reachesOtherRows() {
+        return true;
+    }
+
+    @Override
     public boolean rollsBackEffects() {
         return false;
     }

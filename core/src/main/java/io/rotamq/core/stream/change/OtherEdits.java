@@ -16,8 +16,9 @@ public final class OtherEdits {
     private OtherEdits() {}
 
     /**
-     * Carries changes and former filters over any other edit of the catalog, and refuses one that
-     * would disturb them. A group that is deleted takes its later and retired streams along.
+     * Carries changes, former filters and databases over any other edit of the catalog, and refuses
+     * one that would disturb them. A group that is deleted takes its later and retired streams
+     * along.
      */
     public static Catalog carry(Catalog edited, Catalog previous) throws StreamException {
         Catalog next = edited;
@@ -25,7 +26,8 @@ public final class OtherEdits {
             for (SubscriptionDefinition group : old.subscriptions()) {
                 if (group.change() != null
                         || !group.formerFilters().isEmpty()
-                        || !group.formerStreams().isEmpty()) {
+                        || !group.formerStreams().isEmpty()
+                        || !group.databases().isEmpty()) {
                     next = carry(next, previous, old, group);
                 }
             }

@@ -21,7 +21,6 @@ final class DeliveryProperties {
     private static final byte[] TIME = "time".getBytes(UTF_8);
     private static final byte[] PUBLISHER = "publisher".getBytes(UTF_8);
     private static final byte[] PROGRESS = PartitionProgress.PROPERTY.getBytes(UTF_8);
-    private static final byte[] FIRST_ATTEMPT = attempt(1);
 
     private final SubscriptionContext context;
     private final PartitionReader reader;
@@ -32,6 +31,11 @@ final class DeliveryProperties {
     private long time = Long.MIN_VALUE;
 
     private byte[] timeText = {};
+
+    /** The last properties of a first attempt, and the {@code stream-id} that they are for. */
+    private byte[] firstAttempt = {};
+
+    private long firstAttemptOf = -1;
 
     DeliveryProperties(SubscriptionContext context, PartitionReader reader) {
         this.context = context;
@@ -60,10 +64,7 @@ final class DeliveryProperties {
             job = changes.addTo(job, record, to);
         }
         byte[] progress = reader.progress.sending(record, to.checkpointName());
-        byte[] last = attempt == 1 ? FIRST_ATTEMPT : attempt(attempt);
-        if (streamId != context.streamId()) {
-            last = UserProperties.append(last, ConnectionJobs.STREAM_ID, Long.toString(streamId));
-        }
+        byte[] last = attempt == 1 ? firstAttempt(streamId) : attempt(attempt, streamId);
         int keyAt = UserProperties.lastIndexOf(published, KEY);
         boolean addKey =
                 keyAt < 0 || !UserProperties.valueAt(published, keyAt).equals(record.key());
@@ -127,7 +128,20 @@ final class DeliveryProperties {
         return timeText;
     }
 
-    private static byte[] attempt(int number) {
-        return UserProperties.append(Publish.NO_PROPERTIES, "attempt", Integer.toString(number));
+    private byte[] firstAttempt(long streamId) {
+        if (streamId != firstAttemptOf) {
+            firstAttemptOf = streamId;
+            firstAttempt = attempt(1, streamId);
+        }
+        return firstAttempt;
+    }
+
+    private static byte[] attempt(int number, long streamId) {
+        return UserProperties.append(
+                Publish.NO_PROPERTIES,
+                "attempt",
+                Integer.toString(number),
+                ConnectionJobs.STREAM_ID,
+                Long.toString(streamId));
     }
 }

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AwaitedPlacements {
     private final IdentityHashMap<byte[], Consumer<Placement>> awaited = new IdentityHashMap<>(0);
-    private final RecordOrigins origins;
+    private final StreamIds ids;
 
-    AwaitedPlacements(RecordOrigins origins) {
-        this.origins = origins;
+    AwaitedPlacements(StreamIds ids) {
+        this.ids = ids;
     }
 
     /** The caller must {@link #forget} the record once its append has a result. */
@@ -61,7 +61,7 @@ public final class AwaitedPlacements {
         for (int i = 0; i < records.size() && !awaited.isEmpty(); i++) {
             Consumer<Placement> then = awaited.remove(records.get(i));
             if (then != null) {
-                then.accept(new Placement(first + i, origins.streamId(first + i, 0)));
+                then.accept(new Placement(first + i, ids.at(first + i, 0)));
             }
         }
     }

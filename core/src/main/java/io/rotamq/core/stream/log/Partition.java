@@ -37,8 +37,8 @@ public final class Partition implements PartitionWriter {
     private final EventLoop loop;
     private final RecordCache cache;
     private final Listener listener;
-    private final RecordOrigins origins = new RecordOrigins();
-    private final AwaitedPlacements placements = new AwaitedPlacements(origins);
+    private final StreamIds ids;
+    private final AwaitedPlacements placements;
     private final PurgedRecords purged;
     private final RepeatFilter repeats;
 
@@ -91,7 +91,15 @@ public final class Partition implements PartitionWriter {
         default void queued(long bytes) {}
     }
 
-    public Partition(int index, Log log, EventLoop loop, RecordCache cache, Listener listener) {
+    public Partition(
+            int index,
+            Log log,
+            StreamIds ids,
+            EventLoop loop,
+            RecordCache cache,
+            Listener listener) {
+        this.ids = ids;
+        this.placements = new AwaitedPlacements(ids);
         this.index = index;
         this.log = new OwnedLog(log, loop);
         this.purged = new PurgedRecords(this.log);
@@ -125,7 +133,7 @@ public final class Partition implements PartitionWriter {
     }
 
     private void loadRows(Callback<Long> then) {
-        origins.load(log, end, then.after(_ -> purged.load(then.after(_ -> readLast(then)))));
+        ids.load(log, end, then.after(_ -> purged.load(then.after(_ -> readLast(then)))));
     }
 
     private void readLast(Callback<Long> then) {
@@ -162,14 +170,13 @@ public final class Partition implements PartitionWriter {
         return log;
     }
 
-    /** A record's {@code stream-id}: the stream's own, or another after a restore. Any thread. */
+    /** A record's {@code stream-id}. Any thread. */
     public long streamId(long offset, long declared) {
-        return origins.streamId(offset, declared);
+        return ids.at(offset, declared);
     }
 
-    /** Differs for the records that two copies of this log have stored at one offset; or 0. */
-    public long writer(long offset) {
-        return origins.writer(offset);
+    public StreamIds ids() {
+        return ids;
     }
 
     public AwaitedPlacements placements() {
@@ -282,16 +289,16 @@ public final class Partition implements PartitionWriter {
     }
 
     private void appendUnfiltered(List<byte[]> records, Callback<Long> then) {
-        if (origins.lacksOwnWriter(end)) {
+        if (ids.lacksOwn(end)) {
             Log.Append append = new Log.Append(records, Map.of(), List.of());
-            log.append(withWriter(append), beginAppend(records, then));
+            log.append(withId(append), beginAppend(records, then));
         } else {
             log.append(records, beginAppend(records, then));
         }
     }
 
-    private Log.Append withWriter(Log.Append append) {
-        return origins.withWriter(append, trimmedBefore, end, loop.clock().wallMillis());
+    private Log.Append withId(Log.Append append) {
+        return ids.withOwn(append, end, loop.clock().wallMillis());
     }
 
     private void filtered() {
@@ -325,7 +332,7 @@ public final class Partition implements PartitionWriter {
             then.failed(StreamException.unavailable("the partition takes no appends now"));
             return;
         }
-        Log.Append whole = withWriter(repeats.withReceipts(append));
+        Log.Append whole = withId(repeats.withReceipts(append));
         Log.Append ordered = pendingAppends > 0 ? whole.following() : whole;
         log.append(ordered, beginAppend(append.records(), then));
     }

@@ -3,7 +3,10 @@ package io.rotamq.core.stream.log;
 import io.rotamq.core.port.Log;
 import java.nio.ByteBuffer;
 
-/** The users of a partition's rows. The code is the first byte of a key, and never changes. */
+/**
+ * The users of a partition's rows. The code is the first byte of a key, and never changes. Older
+ * stores have unused rows under {@code o}.
+ */
 public enum RowTable {
     /** Delayed publishes, by due time. */
     DELAYED('d'),
@@ -11,10 +14,8 @@ public enum RowTable {
     MOVE('m'),
     /** How many delayed publishes there are. */
     DELAYED_TOTALS('t'),
-    /** From which offsets on the records were stored after a restore. */
-    RESTORE(Log.Restore.TABLE),
-    /** From which offsets on the records were stored after an opening of the partition. */
-    WRITER('o'),
+    /** From which offsets on the records have which {@code stream-id}. */
+    STREAM_ID('i'),
     /** The records of parked jobs, by subscription and offset. */
     PARKED_RECORD('p'),
     /** The offsets of parked jobs, by subscription. */

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param formerStreams those that it has left, oldest first; the present one and later ones from
  *     the seal of the change that leaves them
  * @param change null unless it is getting a new key, filter or number of partitions
+ * @param databases those to which its workers write
  */
 public record SubscriptionDefinition(
         long id,
@@ -37,9 +38,11 @@ public record SubscriptionDefinition(
         Backlog backlog,
         List<TopicFilter> formerFilters,
         List<FormerStream> formerStreams,
-        @Nullable Change change) {
+        @Nullable Change change,
+        List<Database> databases) {
 
     public SubscriptionDefinition {
+        databases = List.copyOf(databases);
         formerFilters = List.copyOf(formerFilters);
         formerStreams = List.copyOf(formerStreams);
     }
@@ -116,6 +119,18 @@ public record SubscriptionDefinition(
         }
     }
 
+    /**
+     * A database that has the group's jobs.
+     *
+     * @param label tells an operator where it is
+     * @param keys the globs of the keys that it has; empty for all
+     */
+    public record Database(String id, String label, List<String> keys) {
+        public Database {
+            keys = List.copyOf(keys);
+        }
+    }
+
     /** What became of the backlog of the plain group that it continues. Stored by name. */
     public enum Backlog {
         /** There was no such group, or its members finish the backlog. */
@@ -143,7 +158,8 @@ public record SubscriptionDefinition(
                 Backlog.NONE,
                 List.of(),
                 List.of(),
-                null);
+                null,
+                List.of());
     }
 
     public <T> T get(GroupOption<T> option) {
@@ -188,7 +204,8 @@ public record SubscriptionDefinition(
                 backlog,
                 formerFilters,
                 formerStreams,
-                change);
+                change,
+                databases);
     }
 
     public SubscriptionDefinition withOptions(GroupOptions value) {
@@ -203,7 +220,8 @@ public record SubscriptionDefinition(
                 backlog,
                 formerFilters,
                 formerStreams,
-                change);
+                change,
+                databases);
     }
 
     public SubscriptionDefinition withBacklog(Backlog value) {
@@ -218,7 +236,8 @@ public record SubscriptionDefinition(
                 value,
                 formerFilters,
                 formerStreams,
-                change);
+                change,
+                databases);
     }
 
     public SubscriptionDefinition withChange(List<TopicFilter> former, @Nullable Change next) {
@@ -233,7 +252,8 @@ public record SubscriptionDefinition(
                 backlog,
                 former,
                 formerStreams,
-                next);
+                next,
+                databases);
     }
 
     public SubscriptionDefinition withFormerStream(FormerStream left) {
@@ -250,10 +270,29 @@ public record SubscriptionDefinition(
                 backlog,
                 formerFilters,
                 all,
-                change);
+                change,
+                databases);
     }
 
-    /** With the past and running changes of an earlier version of the same group. */
+    public SubscriptionDefinition withDatabases(List<Database> value) {
+        return new SubscriptionDefinition(
+                id,
+                share,
+                filter,
+                type,
+                start,
+                options,
+                paused,
+                backlog,
+                formerFilters,
+                formerStreams,
+                change,
+                value);
+    }
+
+    /**
+     * With the changes of an earlier version of the same group, and its databases if it names none.
+     */
     public SubscriptionDefinition withChangesOf(SubscriptionDefinition old) {
         return new SubscriptionDefinition(
                 id,
@@ -266,7 +305,8 @@ public record SubscriptionDefinition(
                 backlog,
                 old.formerFilters,
                 old.formerStreams,
-                old.change);
+                old.change,
+                databases.isEmpty() ? old.databases : databases);
     }
 
     /** The changes that wait, oldest first. New jobs go to the stream of the last. */
@@ -315,7 +355,8 @@ public record SubscriptionDefinition(
                         Backlog.NONE,
                         former,
                         formerStreams,
-                        change.next())
+                        change.next(),
+                        databases)
                 .withoutUnusedAffinity();
     }
 
@@ -346,7 +387,8 @@ public record SubscriptionDefinition(
                 backlog,
                 formerFilters,
                 formerStreams,
-                change);
+                change,
+                databases);
     }
 
     SubscriptionDefinition withId(long value) {
@@ -361,6 +403,7 @@ public record SubscriptionDefinition(
                 backlog,
                 formerFilters,
                 formerStreams,
-                change);
+                change,
+                databases);
     }
 }

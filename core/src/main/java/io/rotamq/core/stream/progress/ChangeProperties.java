@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.strategy.RoutingKeys;
 import io.rotamq.core.stream.failure.RedrivenJob;
+import io.rotamq.core.stream.log.StreamIds;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
@@ -61,13 +62,13 @@ public final class ChangeProperties {
                 record.keyBy(new RoutingKeys(first.key())));
     }
 
-    /** After a restore a job has another id than its stream, and only its time can tell. */
+    /** Older stores have ids that name no stream, and then only the job's time can tell. */
     private Optional<FormerStream> firstStream(RedrivenJob job) {
-        if (job.id().stream() == streamId) {
+        if (StreamIds.belongsTo(job.id().stream(), streamId)) {
             return Optional.empty();
         }
         return formerStreams.stream()
-                .filter(each -> each.id() == job.id().stream())
+                .filter(each -> StreamIds.belongsTo(job.id().stream(), each.id()))
                 .findFirst()
                 .or(
                         () ->

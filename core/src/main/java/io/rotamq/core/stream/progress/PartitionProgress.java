@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.log.RowTable;
+import io.rotamq.core.stream.log.StreamIds;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.mqtt.UserProperty;
@@ -21,6 +22,11 @@ public final class PartitionProgress {
 
     /** Of a subscription, spread over its partitions: 1 MiB of heap. */
     private static final int MAX_SLOTS = 1 << 17;
+
+    /** How many of the partition's other ids a job names. */
+    private static final int EARLIER_IDS = 2;
+
+    private static final int LATER_IDS = 16;
 
     private final Partition partition;
     private final Group group;
@@ -41,6 +47,12 @@ public final class PartitionProgress {
     private @Nullable String tail;
 
     private String tailName = "";
+
+    /** What follows the tail; the same while a job's id and the partition's latest are these. */
+    private String ids = "";
+
+    private long idsOf = -1;
+    private long idsUpTo = -1;
 
     /** The subscription, and the stream's own id and number of partitions. */
     public record Group(long subscription, long streamId, int partitions) {}
@@ -127,8 +139,23 @@ public final class PartitionProgress {
             tail = tail(name.equals(done.name()) ? done : DoneJobs.NONE);
             tailName = name;
         }
-        return (ofKey + " " + ofGroup + tail + " " + partition.writer(record.offset()))
-                .getBytes(UTF_8);
+        return (ofKey + " " + ofGroup + tail + ids(record.offset())).getBytes(UTF_8);
+    }
+
+    /** Tells a worker which of the ids in its checkpoints are of this log, and in what order. */
+    private String ids(long offset) {
+        long own = partition.streamId(offset, group.streamId);
+        long latest = partition.ids().latest();
+        if (own != idsOf || latest != idsUpTo) {
+            List<StreamIds.Span> spans = partition.ids().around(offset, EARLIER_IDS, LATER_IDS);
+            StringBuilder text = new StringBuilder(" 0");
+            spans.forEach(
+                    each -> text.append(' ').append(each.offset()).append(' ').append(each.id()));
+            ids = spans.size() == 1 ? "" : text.toString();
+            idsOf = own;
+            idsUpTo = latest;
+        }
+        return ids;
     }
 
     private String tail(DoneJobs known) {

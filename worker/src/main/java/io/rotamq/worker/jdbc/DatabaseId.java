@@ -1,13 +1,12 @@
-package io.rotamq.runner.database;
+package io.rotamq.worker.jdbc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.worker.event.DeviceKey;
-import io.rotamq.worker.jdbc.JdbcStore;
-import io.rotamq.worker.jdbc.JdbcTransaction;
 import io.rotamq.worker.store.Checkpoint;
 import io.rotamq.worker.store.Lease;
 import io.rotamq.worker.store.StoreException;
+import io.rotamq.worker.store.StoreIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +18,7 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Tells a database that has lost commits from another runner's database, which never had them. The
+ * Tells a database that has lost commits from another worker's database, which never had them. The
  * id is stored with the checkpoints, so backups and standbys have it wherever they run. It begins
  * as a digest of the database's location, so a restore from before the id gets it again there.
  */
@@ -31,19 +30,34 @@ final class DatabaseId {
     private static final String MAY_READ_SERVER =
             "SELECT has_function_privilege(to_regproc('pg_control_system'), 'EXECUTE')::text";
 
+    private static final String FILE = "SELECT file FROM pragma_database_list WHERE name = 'main'";
+
     private DatabaseId() {}
 
     /** Reads the id, and stores one if there is none. */
-    static long of(JdbcStore store, DatabaseAddress address) {
+    static StoreIdentity of(JdbcStore store, String url) {
         long stored = store.checkpoint(KEY).map(Checkpoint::next).orElse(Checkpoint.UNKNOWN);
-        return stored == Checkpoint.UNKNOWN ? create(store, address) : stored;
+        long id = stored == Checkpoint.UNKNOWN ? create(store, url) : stored;
+        return new StoreIdentity(Long.toHexString(id), label(url));
     }
 
-    private static long create(JdbcStore store, DatabaseAddress address) {
+    /** Without the URL's parameters and login, which may have a password. */
+    private static String label(String url) {
+        String place = url.replaceAll("(?s)^jdbc:|[?;].*", "").replaceFirst("//[^/]*@", "//");
+        String host = isSqlite(url) ? hostName().strip() : "";
+        // Brokers close the connection for some characters in a string [MQTT-1.5.4].
+        return (host.isEmpty() ? place : place + " on " + host).replaceAll("\\p{C}", " ");
+    }
+
+    private static boolean isSqlite(String url) {
+        return url.startsWith("jdbc:sqlite:");
+    }
+
+    private static long create(JdbcStore store, String url) {
         try (Lease<JdbcTransaction> lease = store.acquire(List.of(KEY))) {
             long id = lease.checkpoint(KEY).next();
             if (id == Checkpoint.UNKNOWN) {
-                String location = location(lease.transaction().connection(), address);
+                String location = location(lease.transaction().connection(), url);
                 UUID digest = UUID.nameUUIDFromBytes(location.getBytes(UTF_8));
                 id = digest.getMostSignificantBits() >>> 1;
                 lease.commit(List.of(new Checkpoint(KEY, id, new byte[0], 0, 0, null)));
@@ -54,11 +68,11 @@ final class DatabaseId {
         }
     }
 
-    private static String location(Connection connection, DatabaseAddress address)
-            throws SQLException {
-        String fromHere = hostName() + address.url();
-        if (!address.isPostgres()) {
-            return fromHere;
+    private static String location(Connection connection, String url) throws SQLException {
+        String fromHere = hostName() + url;
+        if (isSqlite(url)) {
+            boolean absolute = url.matches("(?s)jdbc:sqlite:(file:)?/.*");
+            return absolute ? fromHere : fromHere + value(connection, FILE);
         }
         boolean named = Boolean.parseBoolean(value(connection, MAY_READ_SERVER));
         return (named ? value(connection, SERVER) : fromHere) + "/" + value(connection, SCHEMA);
