@@ -51,6 +51,14 @@ public final class SessionLifecycle {
         this.wills = wills;
         this.authorization = authorization;
         loop.meter().observe(new ClientActivity(entries, refusals, loop.clock()));
+        wills.deferred.cancelIf(this::hasReturned);
+    }
+
+    /** A session that ended here may be followed by one on another shard. */
+    private boolean hasReturned(String clientId) {
+        SessionEntry entry = entries.get(clientId);
+        int shard = directory.shardOf(clientId);
+        return entry == null ? shard >= 0 && shard != loop.index() : entry.client != null;
     }
 
     /** A client's session, and the Session Present flag of its CONNACK. */

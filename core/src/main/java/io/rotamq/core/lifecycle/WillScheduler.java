@@ -29,6 +29,8 @@ public final class WillScheduler {
      */
     private static final long SETTLE_MILLIS = 15_000;
 
+    final DeferredWills deferred;
+
     private final EventLoop loop;
     private final PublishPipeline pipeline;
     private final SessionAuthorization authorization;
@@ -39,6 +41,7 @@ public final class WillScheduler {
         this.loop = loop;
         this.pipeline = pipeline;
         this.authorization = authorization;
+        this.deferred = new DeferredWills(loop, pipeline);
     }
 
     void joinCluster(ClusterSessions sessions) {
@@ -220,6 +223,7 @@ public final class WillScheduler {
             loop.meter()
                     .dropWithoutLoss(refused.dropReason(), 1, client, "will for " + will.topic());
             if (!DelayedTopic.isDelayed(will.topic())) {
+                deferred.add(publish, publisher);
                 return pipeline.salvageWill(publish, publisher);
             }
         }

@@ -367,6 +367,26 @@ public final class PublishPipeline {
         return submitted(result);
     }
 
+    /** Whether {@link #salvageWill} leaves anybody without the will. */
+    public boolean hasGroupOrStream(TopicName topic) {
+        return matches.match(topic).groups().length > 0 || streams.matchAll(topic).length > 0;
+    }
+
+    /** Gives a salvaged will to its groups and streams; false, and uncounted, if they lack room. */
+    public boolean offerToGroups(Publish will, Publisher publisher) {
+        Stream[] captures = streams.matchAll(will.topic());
+        Routes.Match all = liveRoutes(matches.match(will.topic()), captures);
+        Routes.Match groups = new Routes.Match(0, 0, all.groups());
+        Message probe = new Message(will, publisher, 0, 0);
+        if (isRefusedByAny(captures, probe)
+                || admission.decide(groups, probe, captures.length > 0, false) != null) {
+            return false;
+        }
+        PublishResult result =
+                publish(groups, captures, null, will, publisher, Source.UNACKNOWLEDGED, null);
+        return submitted(result) instanceof Accepted;
+    }
+
     private static PublishResult submitted(PublishResult result) {
         if (result instanceof Accepted accepted && accepted.commit() != null) {
             accepted.commit().submit();
