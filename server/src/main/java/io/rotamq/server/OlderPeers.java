@@ -54,7 +54,7 @@ final class OlderPeers {
     }
 
     static String problem(List<String> older) {
-        return "the release on %s is too old to share a cluster with this one: upgrade every node to release 244088a5 first, or stop all nodes and start them with this release"
+        return "the release on %s is too old to share a cluster with this one: upgrade every node to release 1.2.0 first, or stop all nodes and start them with this release"
                 .formatted(String.join(", ", older));
     }
 }
