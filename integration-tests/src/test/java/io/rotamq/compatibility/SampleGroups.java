@@ -118,9 +118,7 @@ final class SampleGroups {
         broker.json("groups replay kept --since=earliest");
         assertThat(jobs("kept", 3)).containsExactly("1", "2", "3");
 
-        assertThat(broker.output("streams read purged --json").lines())
-                .map(line -> JsonMapper.shared().readTree(line).required("payload").asString())
-                .containsExactly("other key", "later");
+        assertThat(payloadsOf("purged")).containsExactly("other key", "later");
         assertThat(jobs("purged", 2)).containsExactlyInAnyOrder("other key", "later");
 
         List<Received> changed = broker.worker("changed").receive(CHANGED.size());
@@ -139,6 +137,17 @@ final class SampleGroups {
 
     private void awaitBacklog(String group, int jobs) {
         await().untilAsserted(() -> assertThat(broker.backlog(group)).isEqualTo(jobs));
+    }
+
+    private List<String> payloadsOf(String stream) {
+        String messages = broker.output("streams read --json " + stream);
+        return JsonMapper.shared()
+                .readerFor(JsonNode.class)
+                .<JsonNode>readValues(messages)
+                .readAll()
+                .stream()
+                .map(message -> message.required("payload").asString())
+                .toList();
     }
 
     private JsonNode settings(String group) {

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -151,17 +152,24 @@ public final class DoctorCommand extends RemoteCommand implements Callable<Integ
             assignments.add(Assignment.data(data));
         }
         settings.forEach(text -> assignments.add(Assignment.set(text)));
-        try {
-            UpgradeChecks steps = new UpgradeChecks(file, context.environment(), assignments);
-            boolean upgrading = upgrade || steps.isDue();
-            checkMachine(file, assignments, upgrading);
-            if (upgrading) {
-                steps.run(this::add);
-            }
-        } catch (ConfigurationException e) {
-            refuse(e);
-        }
+        Optional<UpgradeChecks> steps =
+                upgradeChecks(file, assignments).filter(each -> upgrade || each.isDue());
+        checkMachine(file, assignments, steps.isPresent());
+        steps.ifPresent(each -> each.run(this::add));
         return ExitStatus.OK;
+    }
+
+    private Optional<UpgradeChecks> upgradeChecks(
+            @Nullable Path file, List<Assignment> assignments) {
+        if (file != null && !Files.isRegularFile(file)) {
+            context.warn("no upgrade steps are listed, since " + file + " can be read only once");
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new UpgradeChecks(file, context.environment(), assignments));
+        } catch (ConfigurationException _) {
+            return Optional.empty(); // the check of the settings reports it
+        }
     }
 
     private void checkMachine(
@@ -176,13 +184,9 @@ public final class DoctorCommand extends RemoteCommand implements Callable<Integ
             }
             ProgramChecks.run(loaded.configuration(), this::add);
         } catch (ConfigurationException e) {
-            refuse(e);
+            String fix = "correct this, and run the doctor again for the other checks";
+            add(new Finding("error", "settings", null, FileErrors.describe(e), fix));
         }
-    }
-
-    private void refuse(ConfigurationException cause) {
-        String fix = "correct this, and run the doctor again for the other checks";
-        add(new Finding("error", "settings", null, FileErrors.describe(cause), fix));
     }
 
     private void add(Finding finding) {

@@ -117,13 +117,11 @@ final class GroupSteps {
                             """),
                     step(
                             "api-defaults",
-                            "Create groups with `POST /api/v1/groups`, or with the commands of"
-                                + " 1.2.0",
+                            "Create groups with `POST /api/v1/groups`",
                             """
-                            Remove `?defaults=`, which is refused, and upgrade the `rotamq` that
-                            runs `groups create`. A new group retries for 24 hours unless the body
-                            has `retry-for` or `max-attempts`. An existing group keeps its ten
-                            attempts until you give it `--retry-for 24h`
+                            Remove `?defaults=`, which is refused. A new group retries for 24 hours
+                            unless the body has `retry-for` or `max-attempts`. An existing group
+                            keeps its ten attempts until you give it `--retry-for 24h`
                             """));
 
     private GroupSteps() {}

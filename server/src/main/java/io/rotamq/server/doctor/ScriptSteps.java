@@ -49,6 +49,23 @@ final class ScriptSteps {
                                     """)
                             .onlyIf(node -> node.settings().isOn("cluster.enabled")),
                     step(
+                            "remote-commands",
+                            "Run the `rotamq` commands on other machines than the broker's",
+                            """
+                            Upgrade them together with the broker. Several commands of 1.2.0, such
+                            as `groups create` and `cluster status`, send requests that it now
+                            refuses
+                            """),
+                    step(
+                            "worker-metrics",
+                            "Scrape the metrics of the chart's workers",
+                            "Add a NetworkPolicy that admits Prometheus to their port 9100"),
+                    step(
+                            "stream-requests",
+                            "Send `/api/v1/streams` an unknown query parameter, or a body over 256"
+                                + " KiB",
+                            "Expect 400 or 413, as from every other route"),
+                    step(
                             "old-routes",
                             "Call `/publish`, `/backup`, `/cluster` or `/sharing/rules` without"
                                     + " `/api/v1`",
