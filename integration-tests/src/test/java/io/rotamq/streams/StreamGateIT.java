@@ -90,7 +90,7 @@ class StreamGateIT {
                         + " --gap-timeout 1h");
         publish(api.client("saver"), "saved/a", 1, 3);
         Path backup = directory.resolve("backup");
-        assertThat(api.send("POST", "/backup", "{'directory':'" + backup + "'}").statusCode())
+        assertThat(api.send("POST", "/api/v1/backup", "{'directory':'" + backup + "'}").statusCode())
                 .isBetween(200, 299);
         Path data = directory.resolve("restored");
         Cli.output("restore", backup.toString(), "--data", data.toString());
