@@ -90,7 +90,9 @@ class StreamGateIT {
                         + " --gap-timeout 1h");
         publish(api.client("saver"), "saved/a", 1, 3);
         Path backup = directory.resolve("backup");
-        assertThat(api.send("POST", "/api/v1/backup", "{'directory':'" + backup + "'}").statusCode())
+        assertThat(
+                        api.send("POST", "/api/v1/backup", "{'directory':'" + backup + "'}")
+                                .statusCode())
                 .isBetween(200, 299);
         Path data = directory.resolve("restored");
         Cli.output("restore", backup.toString(), "--data", data.toString());
@@ -217,7 +219,7 @@ class StreamGateIT {
         publish(device, "edit/a", 1, 1);
         rotamq(
                 "streams update edit --key client-id --deduplicate json:id --deduplicate-window 1h"
-                    + " --sequence json:n --gap-timeout 1h");
+                        + " --sequence json:n --gap-timeout 1h");
         publish(device, "edit/a", 2, 4);
         assertThat(rotamq("streams update edit --max-parked 5"))
                 .contains(

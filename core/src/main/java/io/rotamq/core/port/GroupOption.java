@@ -26,7 +26,6 @@ import java.util.Optional;
  * form, flags, the API's schema, the dashboard's forms and the reference page derive from it.
  *
  * @param index its place among the declarations, which is the order in which options are shown
- * @param featureLevel what every node needs before a runtime rule or a subscription may set it
  * @param label its name in a form
  * @param help Markdown. Flags and forms show the first sentence, and the last if it begins with
  *     "0:"
@@ -37,7 +36,6 @@ public record GroupOption<T>(
         Scope scope,
         OptionType<T> type,
         Defaults<T> defaults,
-        int featureLevel,
         String label,
         String help) {
 
@@ -196,7 +194,6 @@ public record GroupOption<T>(
     public static final GroupOption<Long> RETRY_FOR =
             option("retry-for", DURABLE, new OptionType.MillisOrForever(365 * 24 * HOUR), 0L)
                     .ifDurable(24 * HOUR)
-                    .since(3)
                     .declare(
                             "Retry for",
                             """
@@ -250,7 +247,6 @@ public record GroupOption<T>(
                             """);
     public static final GroupOption<Integer> MAX_RUNNING =
             option("max-running", DURABLE, new Count(0, 1_000_000), 0)
-                    .since(3)
                     .declare(
                             "Running jobs",
                             """
@@ -259,7 +255,6 @@ public record GroupOption<T>(
                             """);
     public static final GroupOption<DeliveryRate> MAX_RATE =
             option("max-rate", DURABLE, new OptionType.Rate(), DeliveryRate.UNLIMITED)
-                    .since(3)
                     .declare(
                             "Maximum rate",
                             """
@@ -268,7 +263,6 @@ public record GroupOption<T>(
                             """);
     public static final GroupOption<Long> KEEP =
             option("keep", DURABLE, new Millis(3_650 * 24 * HOUR), 0L)
-                    .since(4)
                     .declare(
                             "Keep finished jobs",
                             """
@@ -279,7 +273,6 @@ public record GroupOption<T>(
 
     public static final GroupOption<KeyAffinity> AFFINITY =
             option("affinity", DURABLE, new OneOf<>(KeyAffinity.class), KeyAffinity.HASH)
-                    .since(5)
                     .declare(
                             "Affinity",
                             """
@@ -328,27 +321,23 @@ public record GroupOption<T>(
     /** Those that a durable subscription stores. */
     public static final List<GroupOption<?>> OF_SUBSCRIPTIONS = in(BOTH, DURABLE);
 
-    private record Draft<T>(
-            String key, Scope scope, OptionType<T> type, Defaults<T> value, int level) {
-        Draft<T> since(int featureLevel) {
-            return new Draft<>(key, scope, type, value, featureLevel);
-        }
+    private record Draft<T>(String key, Scope scope, OptionType<T> type, Defaults<T> value) {
 
         Draft<T> ifDurable(T standard) {
-            return new Draft<>(key, scope, type, new Defaults<>(value.plain(), standard), level);
+            return new Draft<>(key, scope, type, new Defaults<>(value.plain(), standard));
         }
 
         GroupOption<T> declare(String label, String help) {
             String line = help.strip().replace('\n', ' ');
             GroupOption<T> option =
-                    new GroupOption<>(DECLARED.size(), key, scope, type, value, level, label, line);
+                    new GroupOption<>(DECLARED.size(), key, scope, type, value, label, line);
             DECLARED.add(option);
             return option;
         }
     }
 
     private static <T> Draft<T> option(String key, Scope scope, OptionType<T> type, T standard) {
-        return new Draft<>(key, scope, type, new Defaults<>(standard, standard), 0);
+        return new Draft<>(key, scope, type, new Defaults<>(standard, standard));
     }
 
     private static <T> Draft<OrAuto<T>> auto(String key, OptionType<T> type, T standard) {

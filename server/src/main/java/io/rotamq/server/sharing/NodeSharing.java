@@ -5,12 +5,10 @@ import io.rotamq.api.NodeQuery;
 import io.rotamq.api.Nodes;
 import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.config.parser.Glob;
-import io.rotamq.config.parser.Origin;
 import io.rotamq.config.sharing.SharingRule;
 import io.rotamq.config.sharing.SharingRules;
 import io.rotamq.core.Node;
 import io.rotamq.core.cluster.Cluster;
-import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.rule.RuleStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -168,7 +166,6 @@ public final class NodeSharing implements Sharing {
         SharingRules before = rules;
         SharingRule change = merged ? before.keepingValuesInForce(rule) : rule;
 
-        refuseIfUnreadable(change);
         put(change, merged);
         if (merged) {
             for (SharingRule overtaken : before.overtakenBy(rule)) {
@@ -203,7 +200,6 @@ public final class NodeSharing implements Sharing {
 
             @Override
             public void set(SharingRule rule, boolean merged) throws ConfigurationException {
-                refuseIfUnreadable(rule);
                 copy = copy.with(rule, merged);
             }
 
@@ -214,21 +210,6 @@ public final class NodeSharing implements Sharing {
                 return without.isPresent();
             }
         };
-    }
-
-    /** A node ignores a whole rule that has an option or a value which it does not know. */
-    private void refuseIfUnreadable(SharingRule rule) throws ConfigurationException {
-        Cluster cluster = node.cluster();
-        for (GroupOption<?> option : rule.declarations()) {
-            List<String> older =
-                    cluster == null ? List.of() : cluster.nodesBelow(option.featureLevel());
-            if (!older.isEmpty()) {
-                throw ConfigurationException.at(
-                        Origin.request(),
-                        option.key(),
-                        "needs a newer RotaMQ on every node; upgrade " + String.join(", ", older));
-            }
-        }
     }
 
     private void put(SharingRule rule, boolean merged)

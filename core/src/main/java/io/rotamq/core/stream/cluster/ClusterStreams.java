@@ -7,7 +7,6 @@ import io.rotamq.core.stream.OwnedPartitions;
 import io.rotamq.core.stream.StreamBackend;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.catalog.ClusterCatalog;
-import io.rotamq.core.stream.catalog.NewerOptions;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.delay.DelayedReply;
@@ -130,7 +129,6 @@ public final class ClusterStreams implements StreamBackend {
         // A trial, to refuse at once what is invalid.
         List<Consumer<Callback<Boolean>>> checks = new ArrayList<>();
         Catalog trial = change.apply(before).resolve(before, () -> 0);
-        NewerOptions.refuse(trial, before, cluster::nodesBelow);
         for (StreamDefinition next : trial.streams()) {
             for (SubscriptionDefinition added : before.missing(next)) {
                 checks.add(startCheck(next, added.start()));
@@ -146,7 +144,6 @@ public final class ClusterStreams implements StreamBackend {
 
     @Override
     public void check(Catalog after, Catalog before) throws StreamException {
-        NewerOptions.refuse(after, before, cluster::nodesBelow);
         SlotPlanner.checkLimit(before, after, node.assignments.limit());
         node.catalog.checkSize(after);
     }
