@@ -104,7 +104,7 @@ class DurableExplainIT {
     }
 
     @Test
-    void withoutAffinityAKeyThatNoWorkerAcceptsIsStillDropped() {
+    void withoutAffinityAKeyThatNoWorkerAcceptsWaits() {
         operator.durable("some", "--type key_shared --affinity none");
         RawClient worker = broker.client(ConnectPacket.v5("filtered"));
         worker.subscribe(
@@ -112,9 +112,13 @@ class DurableExplainIT {
 
         eventually(
                 () ->
-                        assertThat(row(operator.group("some/b", ""), "outcome", "reason"))
-                                .isEqualTo("dropped key_filtered"));
-        assertThat(row(operator.group("some/a", ""), "chosen")).isEqualTo("filtered");
+                        assertThat(row(operator.group("some/a", ""), "chosen"))
+                                .isEqualTo("filtered"));
+        assertThat(row(operator.group("some/b", ""), "outcome", "reason"))
+                .isEqualTo("waits no_member");
+        operator.cli("groups set some --unmatched-keys skip");
+        assertThat(row(operator.group("some/b", ""), "outcome", "reason"))
+                .isEqualTo("dropped key_filtered");
     }
 
     @Test

@@ -187,6 +187,7 @@ class StreamsInClusterIT {
     @Test
     void keyFiltersOfAllNodesDecideWhatIsSkippedOrHeld() {
         declare("key_shared", 3, "");
+        nodes.operator(2).groups("set g " + name + "/# --unmatched-keys skip");
         Worker payments = join("a", 0, 10, "payment");
         Worker shipping = join("b", 1, 10, "ship*");
         Worker regions = join("c", 2, 10, "eu-west-?");

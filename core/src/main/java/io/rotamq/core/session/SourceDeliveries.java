@@ -40,7 +40,7 @@ public final class SourceDeliveries {
         this.sender = sender;
     }
 
-    /** Uses a credit that was claimed under {@code epoch}, whatever the granted QoS. */
+    /** Uses a credit that was claimed under {@code epoch}. A source has no member at QoS 0. */
     public void deliver(Member member, long epoch, Message message, DeliveryListener listener) {
         Connection to = sender.connection();
         Grant grant = member.grant();
@@ -54,11 +54,6 @@ public final class SourceDeliveries {
         }
         member.tally().countDelivered();
         QueuedDelivery queued = new QueuedDelivery(message, grant, null, null, null);
-        if (queued.qos() == 0) {
-            sender.transmit(to, new InflightDelivery(queued, null, 0, false), false);
-            settle(epoch, listener, Outcome.ACKNOWLEDGED);
-            return;
-        }
         InflightDelivery delivery =
                 new InflightDelivery(queued, null, state.inflight.nextId(), false);
         delivery.listener = listener;

@@ -292,8 +292,8 @@ class DurableGroupWorkerIT {
         try (Worker worker =
                 Worker.builder(adapter.to(port()), stream).subscribe(filter, options).start(gate)) {
             publish("A1", "B1", "C1");
-            awaitNoLag();
-            assertThat(applied).containsExactlyInAnyOrder("A1", "C1");
+            eventually(() -> assertThat(applied).containsExactlyInAnyOrder("A1", "C1"));
+            eventually(() -> assertThat(brokers.lag(stream)).as("B1 waits").isOne());
             assertThat(brokers.group(stream).path("type").asString()).isEqualTo("key_shared");
             WorkerBuilder other =
                     Worker.builder(adapter.to(port()), Fresh.id())

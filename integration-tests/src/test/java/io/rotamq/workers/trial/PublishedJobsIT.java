@@ -113,7 +113,7 @@ class PublishedJobsIT {
 
     @Test
     void saysThatADuplicateWasDropped() {
-        create("once", "--key topic --deduplicate json:id");
+        create("once", "--deduplicate json:id");
         for (int i = 0; i < 3; i++) {
             JsonNode first = jobs(i, "once/" + i, "{\"id\":1}").required(0);
             JsonNode second = jobs(i + 1, "once/" + i, "{\"id\":1}").required(0);
@@ -129,7 +129,7 @@ class PublishedJobsIT {
 
     @Test
     void aMessageThatFillsAGapHasItsOwnIdAndOneThatWaitsHasNone() {
-        create("line", "--key topic --sequence json:n");
+        create("line", "--sequence json:n");
         jobs(0, "line/a/first", "{\"n\":1}");
 
         assertThat(jobs(1, "line/a/third", "{\"n\":3}").required(0).required("id").isNull())

@@ -68,6 +68,7 @@ final class StreamScenario extends GroupScenario {
 
     @Override
     Workload workload() {
+        OptionValues.require(traffic().qos() > 0, "a durable group needs --qos 1 or 2");
         List<String> types = types();
         String how = settle.strip().toLowerCase(Locale.ROOT);
         OptionValues.require(
@@ -116,7 +117,6 @@ final class StreamScenario extends GroupScenario {
     }
 
     private void requireRunnable(Jobs jobs, List<String> types) {
-        OptionValues.require(traffic().qos() > 0, "--job-time needs --qos 1 or 2");
         OptionValues.require(
                 receiveMaximumOr(jobs.concurrency()) >= jobs.concurrency(),
                 "--receive-maximum must be at least --worker-concurrency");
