@@ -2,6 +2,7 @@ package io.rotamq.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.ApiBroker;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.PublishPacket;
@@ -52,6 +53,8 @@ class RetainedLimitIT {
             api.awaitValue("/overview", "/dropped/retained_full", 6);
             assertThat(api.get("/cluster").at("/nodes/0/retained/problem/fix").asString())
                     .contains("retained.max-bytes");
+            assertThat(Cli.run("status", "--admin", api.url()).out())
+                    .contains("Retained messages use 9");
         }
     }
 

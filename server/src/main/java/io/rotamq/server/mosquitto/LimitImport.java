@@ -50,7 +50,7 @@ final class LimitImport {
             case "retain_available" ->
                     settings.put("mqtt.retain-available", String.valueOf(line.flag()));
             case "allow_duplicate_messages" ->
-                    settings.put("subscriptions.overlap", line.flag() ? "separate" : "merge");
+                    settings.put("subscriptions.overlap", line.flag() ? "separate" : "auto");
             case "max_keepalive" -> limit(line, "mqtt.max-keep-alive", line.integer());
             case "sys_interval" -> limit(line, "sys.interval", line.integer());
             case "persistent_client_expiration" -> limit(line, "session.max-expiry", seconds(line));
