@@ -41,7 +41,7 @@ def finish(job: rotamq.Job) -> object:
         case "returned":
             return rotamq.Dead("returned, not thrown")
         case "lazy":
-            return (note(each) for each in ["never"])
+            return (each for each in ["never"])
         case "unawaited":
             return fail_later()
         case "dead":

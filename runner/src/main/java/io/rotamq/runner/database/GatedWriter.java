@@ -18,7 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -127,10 +126,9 @@ final class GatedWriter implements Writer {
                 Checkpoints.later(job).stream()
                         .flatMap(
                                 id ->
-                                        Stream.of(
-                                                checkpoints.own(id, device),
-                                                checkpoints.shared(id, device)))
-                        .filter(Objects::nonNull);
+                                        Stream.concat(
+                                                Stream.of(checkpoints.own(id, device)),
+                                                Stream.ofNullable(checkpoints.shared(id, device))));
         return Stream.concat(Stream.of(job.position().key(), job.original().key()), later);
     }
 

@@ -50,8 +50,9 @@ final class WorkerSteps {
                                     """
                                     Treat it as opaque. It differs by partition, and changes for new
                                     jobs at each start of the broker or change of leader. Stored jobs
-                                    keep their ids. Checkpoints get a row for each key and
-                                    `stream-id`
+                                    keep their ids. Upgrade a group's `--database` runners and Java
+                                    workers before the broker, or all at once: against the new
+                                    broker, old ones do not see what new ones have applied
                                     """)
                             .onlyIf(Installation::hasDurableGroups));
 
