@@ -1,6 +1,7 @@
 package io.rotamq.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.formats.Numbers;
 import java.io.IOException;
@@ -98,6 +99,12 @@ class LongJobsIT {
         assertThat(render("nodes", values)).doesNotContain("preStop", "mq-token");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"drain: {delay: 10}", "drain: {jobTimeout: '600'}"})
+    void aTimeWithoutAUnitIsRefusedBeforeItCanFailADrain(String values) {
+        assertThatThrownBy(() -> render("nodes", values)).hasMessageContaining("schema");
+    }
+
     @Test
     void systemdAndComposeWaitUntilAProcessHasEndedByItself() throws Exception {
         assertThat(time(source("packaging/debian/rotamq-work@.service"), "TimeoutStopSec="))
@@ -136,6 +143,6 @@ class LongJobsIT {
         List<String> lines =
                 text.lines().map(String::strip).filter(line -> line.startsWith(key)).toList();
         assertThat(lines).as(key).hasSize(1);
-        return Numbers.duration(lines.getFirst().substring(key.length()));
+        return Numbers.duration(Numbers.inSeconds(lines.getFirst().substring(key.length())));
     }
 }
