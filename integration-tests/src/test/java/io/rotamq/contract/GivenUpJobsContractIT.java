@@ -34,8 +34,10 @@ class GivenUpJobsContractIT extends GroupContract {
                 group -> {
                     group.createWithoutTopic();
                     RawClient member = group.member(1, persistent());
-                    group.publish("bare");
-                    member.send(AckPacket.puback(member.delivery().packetId()).code(0x80));
+                    if (!group.type.isDurable()) {
+                        group.publish("bare");
+                        member.send(AckPacket.puback(member.delivery().packetId()).code(0x80));
+                    }
                     group.publish("job");
 
                     say(member, member.delivery(), "dead no such customer");

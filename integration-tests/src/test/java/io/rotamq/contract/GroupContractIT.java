@@ -242,10 +242,10 @@ class GroupContractIT extends GroupContract {
     }
 
     @TestFactory
-    List<DynamicTest> aRejectionDiscardsByDefaultOrRetriesOrDeadLetters() {
+    List<DynamicTest> aRejectionDiscardsOrRetriesOrDeadLetters() {
         return forAll(
                 group -> {
-                    group.create("max-attempts", 3);
+                    group.create("max-attempts", 3, "on-reject", "discard");
                     group.watchDeadLetters();
                     Worker worker = group.worker(job -> job.equals("good") ? ACKNOWLEDGE : REJECT);
                     group.publish("discarded", "good");

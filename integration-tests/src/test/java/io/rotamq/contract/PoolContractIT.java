@@ -77,6 +77,8 @@ class PoolContractIT extends GroupContract {
         Map<String, String> request =
                 new HashMap<>(
                         Map.of(
+                                "max-attempts",
+                                "10",
                                 "share",
                                 group.name,
                                 "filter",
