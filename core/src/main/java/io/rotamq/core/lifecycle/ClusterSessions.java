@@ -27,6 +27,9 @@ public interface ClusterSessions {
 
     boolean isAcquiring(String clientId);
 
+    /** Whether the client has left a will with another node, which is then its latest. */
+    boolean hasWillElsewhere(String clientId);
+
     /** Writes the session's user, expiry and will to the registry. */
     void update(SessionEntry entry, @Nullable Will will);
 

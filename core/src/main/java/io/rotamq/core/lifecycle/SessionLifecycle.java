@@ -54,8 +54,11 @@ public final class SessionLifecycle {
         wills.deferred.cancelIf(this::hasReturned);
     }
 
-    /** A session that ended here may be followed by one on another shard. */
+    /** A session that ended here may be followed by one on another shard or node. */
     private boolean hasReturned(String clientId) {
+        if (cluster != null && cluster.hasWillElsewhere(clientId)) {
+            return true;
+        }
         SessionEntry entry = entries.get(clientId);
         int shard = directory.shardOf(clientId);
         return entry == null ? shard >= 0 && shard != loop.index() : entry.client != null;

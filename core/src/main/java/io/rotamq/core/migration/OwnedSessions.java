@@ -68,6 +68,15 @@ final class OwnedSessions implements ClusterSessions {
     }
 
     @Override
+    public boolean hasWillElsewhere(String clientId) {
+        SessionOwners.Known owner = router.owners.owner(clientId);
+        return owner != null
+                && owner.hasWill()
+                && !owner.willPublished()
+                && !owner.node().equals(router.peers.self());
+    }
+
+    @Override
     public boolean owns(String clientId) {
         Ownership ownership = owned.get(clientId);
         SessionOwners.Known owner = router.owners.owner(clientId);

@@ -1,6 +1,7 @@
 package io.rotamq.core.paging;
 
 import static io.rotamq.core.paging.PagingRig.range;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.ClusterClient;
@@ -11,12 +12,15 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.mqtt.Will;
+import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queues at their quotas on three replicated nodes, with the publisher on another node. */
 class FullQueuesInClusterTest {
@@ -91,6 +95,30 @@ class FullQueuesInClusterTest {
 
         assertThat(acknowledged).isLessThan(MOST);
         assertThat(drain(stalled)).isEqualTo(range(1, acknowledged));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWaitingWillComesUnlessItsClientHasReturnedToAnotherNode(boolean returns) {
+        start(PagingRig.SMALL_DISK);
+        Will will = new Will(TopicName.of("t"), "0".getBytes(UTF_8), 1, false, 0, -1, new byte[0]);
+        ClusterClient device =
+                new ClusterClient(world.box("n2").node, 0, "device").connect(1, 0, true, will);
+        ClusterClient stalled = stalled("$share/g/t", 0);
+        int acknowledged = publishUntilRefused();
+
+        device.drop();
+        world.pass(1_000);
+        if (returns) {
+            new ClusterClient(world.box("n3").node, 0, "device").connect(1, 0, true, will);
+            world.pass(1_000);
+        }
+
+        List<Integer> expected = new ArrayList<>(range(1, acknowledged));
+        if (!returns) {
+            expected.add(0);
+        }
+        assertThat(drain(stalled)).isEqualTo(expected);
     }
 
     @ParameterizedTest
