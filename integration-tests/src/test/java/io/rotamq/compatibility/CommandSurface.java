@@ -13,13 +13,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Lists the settings, commands and flags of the build on the class path from its own output. */
 final class CommandSurface {
     private static final String ENTRIES = "a list of entries with ";
-    private static final Pattern FLAG = Pattern.compile("(?m)^  (?:(-\\w),|   ) (--[\\w-]+=?)");
+    private static final Pattern FLAG =
+            Pattern.compile("(?m)^  (?:(-\\w),|   ) ((?:--[\\w-]+=?(?:, )?)+)");
     private static final Pattern SUBCOMMAND = Pattern.compile("(?m)^  ([a-z-]+)[ ,]");
 
     /** The help of 1.2.0 does not list these, because other commands do the same. */
@@ -109,12 +111,7 @@ final class CommandSurface {
                 Cli.output((command + "--help").split(" ")).split("(?m)^Commands\\b.*:$", -1);
         FLAG.matcher(help[0])
                 .results()
-                .flatMap(
-                        flag ->
-                                flag.group(1) == null
-                                        ? Stream.of(flag.group(2))
-                                        : Stream.of(
-                                                flag.group(2), flag.group(2) + " " + flag.group(1)))
+                .flatMap(CommandSurface::spellings)
                 .forEach(flag -> lines.add(command + flag));
         for (int section = 1; section < help.length; section++) {
             SUBCOMMAND
@@ -122,6 +119,17 @@ final class CommandSurface {
                     .results()
                     .forEach(name -> addFlags(command + name.group(1) + " ", lines));
         }
+    }
+
+    /** Each long name, also together with the short one. */
+    private static Stream<String> spellings(MatchResult flag) {
+        String letter = flag.group(1);
+        return Stream.of(flag.group(2).split(", "))
+                .flatMap(
+                        name ->
+                                letter == null
+                                        ? Stream.of(name)
+                                        : Stream.of(name, name + " " + letter));
     }
 
     private static List<LoadedConfiguration.Line> defaults() throws ConfigurationException {

@@ -12,8 +12,8 @@ final class StartSteps {
             List.of(
                     step(
                                     "time-units",
-                                    "Write a time without a unit, in a setting, a flag, a file for"
-                                            + " `apply` or a request",
+                                    "Write a time without a unit, in a setting, a flag, the chart's"
+                                        + " `drain`, a file for `apply` or a request",
                                     """
                                     Add the unit. A bare `60` meant seconds, so write `60s`. Only
                                     `0`, keep alives and the session expiry `4294967295` need none

@@ -9,6 +9,16 @@ final class WorkerSteps {
     static final List<UpgradeStep> ALL =
             List.of(
                     step(
+                                    "checkpoints",
+                                    "Run several `--database` runners, or Java workers with"
+                                            + " `Gate.streamPosition`, in one group",
+                                    """
+                                    **Upgrade them before the broker, or all at once.** Against the
+                                    new broker, old ones do not see what new ones have applied, so a
+                                    job could be applied twice
+                                    """)
+                            .onlyIf(Installation::hasDurableGroups),
+                    step(
                             "http-redirects",
                             "Have a service that answers `rotamq work --http` with 303",
                             "Answer with 2xx. Every redirect now pauses the runner"),
@@ -34,13 +44,13 @@ final class WorkerSteps {
                             "Read the header `rotamq-time`, or give `--kafka-timestamp stored`"),
                     step(
                                     "one-database",
-                                    "Run `rotamq work --database` with several databases for one"
-                                            + " group",
+                                    "Give the `--database` runners or Java workers of one group"
+                                        + " several databases",
                                     """
-                                    Give the runners one database, or key filters that do not
+                                    Give them one database, or key filters that do not
                                     overlap. The first database that joins after the upgrade keeps
                                     the group, and others are refused. To move to a new one, give
-                                    `--replace-database ID`
+                                    `--replace-database ID` or `GroupOptions.withReplacedDatabases`
                                     """)
                             .onlyIf(Installation::hasDurableGroups),
                     step(
@@ -50,9 +60,7 @@ final class WorkerSteps {
                                     """
                                     Treat it as opaque. It differs by partition, and changes for new
                                     jobs at each start of the broker or change of leader. Stored jobs
-                                    keep their ids. Upgrade a group's `--database` runners and Java
-                                    workers before the broker, or all at once: against the new
-                                    broker, old ones do not see what new ones have applied
+                                    keep their ids
                                     """)
                             .onlyIf(Installation::hasDurableGroups));
 
