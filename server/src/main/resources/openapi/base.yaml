@@ -118,6 +118,7 @@ paths:
       operationId: resetRule
       summary: Remove a rule that was set at runtime
       parameters:
+        - $ref: "#/components/parameters/discard"
         - {name: share, in: query, schema: {type: string}}
         - {name: filter, in: query, schema: {type: string}}
       x-answer: {$ref: "#/components/schemas/RuleChange"}

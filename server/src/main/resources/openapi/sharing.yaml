@@ -26,6 +26,7 @@ paths:
       operationId: resetSharing
       summary: Remove what was set at runtime
       parameters:
+        - $ref: "#/components/parameters/discard"
         - {name: share, in: query, schema: {type: string}}
         - {name: filter, in: query, schema: {type: string}}
       x-answer: {$ref: "#/components/schemas/SharingSettings"}

@@ -1,5 +1,5 @@
 /** @import { Get, Page } from "../lib/page.js" */
-import { actionButton, change } from "../components/dialogs.js";
+import { actionButton, change, forecast } from "../components/dialogs.js";
 import { checkbox, field, form, input, select } from "../components/forms.js";
 import { table } from "../components/table.js";
 import { card, heading, link, linkButton, name, notice } from "../components/widgets.js";
@@ -86,8 +86,9 @@ function sharingForm(loaded, query, page) {
     destructive: true,
     question: () =>
       `Remove all runtime changes to ${query ? "this group's settings" : "the defaults"}, including those made with rotamq groups set?`,
-    run: () =>
-      change("DELETE", "/sharing", { query })
+    count: () => forecast("DELETE", "/sharing", { query }),
+    run: (_values, _outcome, discard) =>
+      change("DELETE", "/sharing", { query: { ...query, discard } })
         .then(page.refresh)
         .then(() => "Settings reset."),
   });

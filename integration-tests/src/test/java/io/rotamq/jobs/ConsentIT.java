@@ -133,6 +133,7 @@ class ConsentIT {
     @ValueSource(
             strings = {
                 "groups set NAME --overflow drop_oldest --max-messages 10",
+                "groups set --share NAME* --overflow drop_oldest --max-messages 10",
                 "groups make-durable NAME --max-bytes 1KiB"
             })
     void limitsThatAPlainBacklogExceedsNeedConsent(String command) {
@@ -146,6 +147,21 @@ class ConsentIT {
 
         assertThat(group.view().at("/waiting/messages").asLong()).isEqualTo(100);
         group.output(command + " --discard");
+    }
+
+    @Test
+    void aResetThatUncoversAStricterRuleNeedsConsent() {
+        TestGroup group = new TestGroup(api, "plain", "shared");
+        group.offlineWorker();
+        group.output("groups set --share NAME* --overflow drop_oldest --max-messages 10");
+        group.output("groups set NAME --max-messages 1000");
+        group.publish(100, 1);
+        group.await("/waiting/messages", 100);
+
+        assertThat(refusal(group, "groups reset NAME")).contains("90 unfinished jobs");
+
+        assertThat(group.view().at("/waiting/messages").asLong()).isEqualTo(100);
+        group.output("groups reset NAME --discard");
     }
 
     @Test

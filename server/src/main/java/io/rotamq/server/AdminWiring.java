@@ -286,7 +286,8 @@ final class AdminWiring {
         all.add(new LossRoutes(node, nodes));
         all.add(new DashboardRoutes());
         all.add(new HistoryRoutes(node, nodes));
-        all.add(new GroupRoutes(groups, nodes, worker));
+        GroupRoutes groupRoutes = new GroupRoutes(groups, nodes, worker);
+        all.add(groupRoutes);
         all.add(new PoolRoutes(groups, nodes, worker));
         StreamService streams = Objects.requireNonNull(services.streams());
         all.add(new GapRoutes(node.streams(), streams));
@@ -296,7 +297,7 @@ final class AdminWiring {
         all.add(new TopicRoutes(node, nodes));
         all.add(new RetainedRoutes(node.admin(), nodes));
         all.add(new DelayedRoutes(node.streams().delayed()));
-        all.add(new SharingRoutes(groups));
+        all.add(new SharingRoutes(groups, groupRoutes));
         all.add(
                 new ReplicationRoutes(
                         membership == null ? null : membership.replication(),

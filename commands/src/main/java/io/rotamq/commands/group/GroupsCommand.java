@@ -284,7 +284,7 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
             name = "delete",
             description = {
                 "Deletes a durable group. Its dead letters stay. Unfinished or kept jobs go only"
-                    + " with consent.",
+                        + " with consent.",
                 "A stream that keeps jobs until they are acknowledged goes with its last group.",
                 "A plain group is deleted once no worker is connected, by ending the subscriptions"
                         + " of the offline ones."
@@ -328,7 +328,8 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
     int reset(
             @Mixin JsonOptions api,
             @Mixin GroupArguments group,
-            @Mixin SetGroupCommand.Patterns patterns) {
+            @Mixin SetGroupCommand.Patterns patterns,
+            @Mixin DiscardOption discard) {
         return run(
                 api,
                 broker -> {
@@ -339,7 +340,7 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
                             rule.put("filter", broker.get(GROUP, rule).path("filter").asString(""));
                         }
                     }
-                    return broker.delete(RULES, rule);
+                    return discard.send(consent -> broker.delete(RULES, consent.addTo(rule)));
                 },
                 answer -> GroupTables.changed("reset", answer, context.out()));
     }

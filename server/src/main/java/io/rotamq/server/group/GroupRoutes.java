@@ -12,19 +12,16 @@ import io.rotamq.api.consent.Loss;
 import io.rotamq.api.deadletter.DeadLetterRequests;
 import io.rotamq.api.paging.PageCollector;
 import io.rotamq.api.paging.PageRequest;
-import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
 import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.model.Position;
-import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.jobs.JobRequests;
-import io.rotamq.server.stream.CatalogLosses;
 import io.rotamq.server.stream.Seeks;
 import io.rotamq.server.stream.StreamViews;
 import io.rotamq.server.stream.conversion.GroupConversion;
@@ -140,6 +137,10 @@ public final class GroupRoutes implements ApiModule {
         return on(method, path, (name, request) -> delegate.answer(request, name.subscription()));
     }
 
+    BacklogLosses backlogLosses() {
+        return new BacklogLosses(groups, this::report);
+    }
+
     private GroupReport report() {
         return new GroupReport(local, describe::askAll);
     }
@@ -189,36 +190,9 @@ public final class GroupRoutes implements ApiModule {
                 .run(
                         () ->
                                 groups.durable(name) == null
-                                        ? droppedFromPlain(name, request, options)
+                                        ? backlogLosses().of(copy -> copy.set(name, options))
                                         : groups.losses(options, copy -> copy.set(name, options)),
                         () -> set(name, request, options));
-    }
-
-    /** Only {@code drop_oldest} shortens a backlog that is over its new limits. */
-    private List<Loss> droppedFromPlain(
-            GroupName name, ApiRequest request, Map<String, String> options)
-            throws ApiException, IOException {
-        GroupDirectory copy = groups.with(groups.sharing().dryRun(), groups.streams().dryRun());
-        new GroupChanges(copy).set(name, options);
-        GroupSettings.BacklogLimits limits =
-                copy.sharing().rules().settingsOf(name.share(), name.filter()).backlog();
-        return limits.overflow() != GroupSettings.Overflow.DROP_OLDEST
-                        || limits.equals(groups.settings(name).backlog())
-                ? List.of()
-                : overLimits(
-                        name,
-                        request,
-                        new Retention(0, limits.maximumBytes(), limits.maximumMessages(), false));
-    }
-
-    private List<Loss> overLimits(GroupName name, ApiRequest request, Retention limits)
-            throws ApiException, IOException {
-        long jobs =
-                limits.limitsSize()
-                        ? CatalogLosses.excess(show(name, request).path("waiting"), limits)
-                        : 0;
-        return List.of(
-                Loss.ofJobs(name.subscription(), Math.max(0, jobs), false, "unfinished job"));
     }
 
     private ObjectNode set(GroupName name, ApiRequest request, Map<String, String> options)
@@ -343,20 +317,20 @@ public final class GroupRoutes implements ApiModule {
                         ? ApiJson.MAPPER.treeToValue(request.body(), Map.class)
                         : Map.of();
         return Consent.of(request)
-                .run(
-                        () -> droppedByConversion(name, request, options),
-                        () -> makeDurable(name, options));
+                .run(() -> droppedByConversion(name, options), () -> makeDurable(name, options));
     }
 
     /** The backlog may not fit into its stream. */
-    private List<Loss> droppedByConversion(GroupName name, ApiRequest request, Map<?, ?> options)
+    private List<Loss> droppedByConversion(GroupName name, Map<?, ?> options)
             throws ApiException, StreamException, IOException {
         if (groups.durable(name) != null) {
             return List.of();
         }
         GroupConversion.Outcome plan =
                 groups.streams().dryRun().makeDurable(name.subscription(), options);
-        return plan.dryRun() ? List.of() : overLimits(name, request, plan.stream().retention());
+        return plan.dryRun()
+                ? List.of()
+                : List.of(backlogLosses().over(name, plan.stream().retention()));
     }
 
     private Object makeDurable(GroupName name, Map<?, ?> options) throws StreamException {

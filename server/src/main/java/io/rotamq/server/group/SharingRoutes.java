@@ -5,6 +5,7 @@ import io.rotamq.api.ApiModule;
 import io.rotamq.api.ApiRequest;
 import io.rotamq.api.Route;
 import io.rotamq.api.consent.Consent;
+import io.rotamq.api.consent.Loss;
 import io.rotamq.config.lint.RulePatternWarnings;
 import io.rotamq.config.parser.Glob;
 import io.rotamq.config.settings.StreamOptions;
@@ -12,6 +13,7 @@ import io.rotamq.config.sharing.OptionSettings;
 import io.rotamq.config.sharing.SharingRule;
 import io.rotamq.config.sharing.SharingRules;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.stream.model.StreamException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,7 +23,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The sharing rules, and the main settings of all groups or of one. */
-public record SharingRoutes(GroupDirectory groups) implements ApiModule {
+public record SharingRoutes(GroupDirectory groups, GroupRoutes groupRoutes) implements ApiModule {
     private static final String PATH = "/api/v1/sharing";
     private static final String RULES = PATH + "/rules";
     private static final GroupName ALL = new GroupName("*", "*");
@@ -108,10 +110,24 @@ public record SharingRoutes(GroupDirectory groups) implements ApiModule {
                                         () -> show(now, changes.set(now, options))));
     }
 
-    private Map<String, Object> reset(ApiRequest request) throws ApiException {
+    private Object reset(ApiRequest request) throws ApiException, IOException {
         GroupName group = scope(request);
         GroupName patterns = group == null ? ALL : GroupChanges.literal(group);
-        new GroupChanges(groups).resetRule(new Glob(patterns.share()), new Glob(patterns.filter()));
+        Glob share = new Glob(patterns.share());
+        Glob filter = new Glob(patterns.filter());
+        return Consent.of(request)
+                .run(() -> lossesOfReset(share, filter), () -> reset(group, share, filter));
+    }
+
+    /** Without the rule, a stricter one may apply. */
+    private List<Loss> lossesOfReset(Glob share, Glob filter)
+            throws ApiException, StreamException, IOException {
+        return groupRoutes.backlogLosses().of(copy -> copy.resetRule(share, filter));
+    }
+
+    private Map<String, Object> reset(@Nullable GroupName group, Glob share, Glob filter)
+            throws ApiException {
+        new GroupChanges(groups).resetRule(share, filter);
         return show(
                 group,
                 GroupChanges.keptOptions(
@@ -148,16 +164,16 @@ public record SharingRoutes(GroupDirectory groups) implements ApiModule {
         Map<String, String> texts = request.flatBody();
         return Consent.of(request)
                 .run(
-                        () ->
-                                new MoveRetry(groups)
-                                        .readAll(
-                                                () ->
-                                                        groups.losses(
-                                                                texts,
-                                                                copy ->
-                                                                        copy.setRule(
-                                                                                texts, merged))),
+                        () -> new MoveRetry(groups).readAll(() -> losses(texts, merged)),
                         () -> view(new GroupChanges(groups).setRule(texts, merged)));
+    }
+
+    private List<Loss> losses(Map<String, String> texts, boolean merged)
+            throws ApiException, StreamException, IOException {
+        GroupDirectory.Trial trial = copy -> copy.setRule(texts, merged);
+        List<Loss> losses = new ArrayList<>(groups.losses(texts, trial));
+        losses.addAll(groupRoutes.backlogLosses().of(trial));
+        return losses;
     }
 
     private static Map<String, Object> view(GroupChanges.Outcome outcome) {
@@ -168,9 +184,14 @@ public record SharingRoutes(GroupDirectory groups) implements ApiModule {
         return answer(rule.share(), rule.filter(), outcome.groups(), warnings);
     }
 
-    private Map<String, Object> resetRule(ApiRequest request) throws ApiException {
+    private Object resetRule(ApiRequest request) throws ApiException, IOException {
         Glob share = pattern(request, "share");
         Glob filter = pattern(request, "filter");
+        return Consent.of(request)
+                .run(() -> lossesOfReset(share, filter), () -> resetRule(share, filter));
+    }
+
+    private Map<String, Object> resetRule(Glob share, Glob filter) throws ApiException {
         List<String> warnings =
                 new GroupChanges(groups)
                         .resetRule(share, filter)
