@@ -8,7 +8,7 @@ x-image: &image
 x-node: &node
   <<: *image
   command: [start, --config, /etc/rotamq/rotamq.yaml, --data, /var/lib/rotamq/data]
-  environment: {ROTAMQ_MQTT_CONTROL_CHARACTERS: refuse, ROTAMQ_MQTT_RECEIVE_MAXIMUM_OVERRUN: slow}
+  environment: {ROTAMQ_MQTT_RECEIVE_MAXIMUM_OVERRUN: slow}
   restart: unless-stopped
   stop_grace_period: 2m
   mem_limit: 2g

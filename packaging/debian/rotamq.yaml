@@ -42,13 +42,9 @@ admin:
   port: 8080
 #  tokens-file: tokens
 
-session:
-  # Free the sessions of clients that never return. A group's backlog ends with its last session.
-  max-expiry: 30d
-
 sharing:
   # Move the messages of a hung worker to others. Keep this above the duration of your longest job.
   ack-timeout: 10m
-  # Give up on a message that keeps failing. Subscribe to the topic first, or it is dropped.
+  # Give up on a message that keeps failing, and keep it as a dead letter.
 #  max-attempts: 10
 #  dead-letter-topic: dead-letters

@@ -94,7 +94,7 @@ final class DrainCommand extends ApiCommand {
         }
         Map<String, String> body = new HashMap<>(Map.of("rate", rate, "delay", delay));
         if (!jobTimeout.isEmpty()) {
-            body.put("job-timeout", jobTimeout); // an earlier release refuses the field
+            body.put("job-timeout", jobTimeout);
         }
         JsonNode drain = broker.post(path, body);
         String begun =
@@ -131,10 +131,6 @@ final class DrainCommand extends ApiCommand {
     }
 
     private void advise(AdminClient broker, JsonNode drained) throws AdminClient.Failed {
-        if (!drained.path("restart").isObject()) {
-            adviseUnchecked();
-            return;
-        }
         JsonNode drain = drained;
         for (int unsafe = 0; !drain.at("/restart/safe").asBoolean(false); drain = next(broker)) {
             String obstacles = joined(drain, "obstacles", "; ");
@@ -156,16 +152,6 @@ final class DrainCommand extends ApiCommand {
         printLine(
                 "%1$s is drained. Restart it, or run: rotamq cluster drain %1$s --cancel"
                         .formatted(node));
-    }
-
-    private void adviseUnchecked() throws AdminClient.Failed {
-        String advice =
-                "%s is drained. An older release cannot tell whether a restart is safe: first check that /health/caught-up answers 200 on every other node"
-                        .formatted(node);
-        if (untilSafe) {
-            throw failed(advice);
-        }
-        printLine(advice + ".");
     }
 
     private void show(String line) {

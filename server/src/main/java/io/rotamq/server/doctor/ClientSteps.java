@@ -27,7 +27,7 @@ final class ClientSteps {
                                     """
                                     Their queues now grow, and the broker ends a session that
                                     outgrows its quota. Delete abandoned sessions, or set
-                                    `session.max-expiry`. To drop the oldest messages instead, set
+                                    `session.max-expiry`, which the Debian package's file no longer does. To drop the oldest messages instead, set
                                     `session.queue-overflow: drop_oldest`
                                     """)
                             .shownBy(ClientSteps::offlineSubscribers)

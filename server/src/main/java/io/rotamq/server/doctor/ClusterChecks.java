@@ -45,11 +45,7 @@ final class ClusterChecks {
                 .filter(node -> down.stream().noneMatch(each -> each.node().equals(node)))
                 .map(
                         node ->
-                                Finding.warning(
-                                                "nodes",
-                                                "was not checked: it is busy, or runs an earlier"
-                                                        + " release",
-                                                "try again, or upgrade it")
+                                Finding.warning("nodes", "was not checked: it is busy", "try again")
                                         .on(node))
                 .forEach(findings::add);
         return findings;

@@ -74,11 +74,6 @@ public final class DrainRoutes implements ApiModule {
                         fields.getOrDefault("job-timeout", ""));
         Answers<NodeStatus> nodes = overview.statuses();
         DrainStatus before = statusOf(node, nodes);
-        if (order.jobTimeoutMillis() != null && before.restart() == null) {
-            throw ApiException.conflict(
-                    "node %s runs an older release, which gives jobs 20s: drain it without job-timeout"
-                            .formatted(node));
-        }
         if (before.draining()) {
             return send(node, order);
         }
@@ -117,13 +112,7 @@ public final class DrainRoutes implements ApiModule {
                                     Tokens.abbreviate(node),
                                     String.join(", ", nodes.byNode().keySet())));
         }
-        DrainStatus now = status.drain();
-        if (now == null) {
-            throw ApiException.conflict(
-                    "node %s runs an older release, which cannot be drained: stop it without a drain"
-                            .formatted(node));
-        }
-        return now;
+        return status.drain();
     }
 
     private static boolean hasOtherReadyNode(String node, Answers<NodeStatus> nodes) {

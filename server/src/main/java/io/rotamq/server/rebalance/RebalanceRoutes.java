@@ -145,17 +145,12 @@ public final class RebalanceRoutes implements ApiModule {
 
     /** Load balancers send clients to a degraded node too. */
     private static Load load(NodeStatus status) {
-        RebalanceStatus part = status.rebalance();
         String leftOut =
                 switch (status.health().split(":", 2)[0]) {
-                    case "ready", "degraded" -> part == null ? "runs an older release" : null;
+                    case "ready", "degraded" -> null;
                     case "draining" -> "is draining";
                     default -> "is not ready";
                 };
-        return new Load(
-                status.node(),
-                status.connections(),
-                leftOut,
-                part == null ? RebalanceStatus.NONE : part);
+        return new Load(status.node(), status.connections(), leftOut, status.rebalance());
     }
 }

@@ -42,7 +42,7 @@ class SpreadTest {
                         ready("n1", 90),
                         ready("n2", 10),
                         new Load("n3", null, "does not reply", RebalanceStatus.NONE),
-                        new Load("n4", 900L, "runs an older release", RebalanceStatus.NONE));
+                        new Load("n4", 900L, "is draining", RebalanceStatus.NONE));
 
         assertThat(spread.plan("1/s", 1)).containsOnlyKeys("n1", "n2");
         assertThat(spread.plan("1/s", 1).values())

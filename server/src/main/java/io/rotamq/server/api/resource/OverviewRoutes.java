@@ -72,8 +72,8 @@ public final class OverviewRoutes implements ApiModule {
             @Nullable List<LossView> losses,
             @Nullable Resources resources,
             @Nullable List<NodeCertificates.Status> certificates,
-            @Nullable DrainStatus drain,
-            @Nullable RebalanceStatus rebalance,
+            DrainStatus drain,
+            RebalanceStatus rebalance,
             @Nullable List<AdmissionStatus> admission,
             @Nullable RetainedStatus retained) {}
 
