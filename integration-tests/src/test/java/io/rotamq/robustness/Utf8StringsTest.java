@@ -10,6 +10,7 @@ import io.rotamq.testkit.Property;
 import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
+import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -66,18 +67,30 @@ class Utf8StringsTest extends BrokerFixture {
     @Test
     @Tag("C97")
     void strangeButLegalClientIdsWork() {
-        for (String id : List.of("a/b c", "line\nbreak", "\uD83D\uDE80", "x".repeat(65_000))) {
-            RawClient client = broker.client(lasting(id));
-            client.subscribe(shared, 1);
-            client.leave();
-            publisher.publish(topic, "while away", 1);
-            RawClient back = broker.open();
-            assertThat(back.connect(lasting(id)).sessionPresent()).isTrue();
-            assertThat(back.receive().text()).isEqualTo("while away");
-            back.unsubscribe(shared);
-            back.leave();
-            assertThat(broker.kick(id)).isTrue();
+        for (String id : List.of("a/b c", "\uD83D\uDE80", "x".repeat(65_000))) {
+            assertSessionWorks(broker, id);
         }
+    }
+
+    @Test
+    @Tag("C97")
+    void aClientIdWithALineBreakWorksWhereControlCharactersAreAllowed() {
+        try (TestBroker lenient = TestBroker.start("mqtt.control-characters=allow")) {
+            assertSessionWorks(lenient, "line\nbreak");
+        }
+    }
+
+    private void assertSessionWorks(TestBroker at, String id) {
+        RawClient client = at.client(lasting(id));
+        client.subscribe(shared, 1);
+        client.leave();
+        at.v5().publish(topic, "while away", 1);
+        RawClient back = at.open();
+        assertThat(back.connect(lasting(id)).sessionPresent()).isTrue();
+        assertThat(back.receive().text()).isEqualTo("while away");
+        back.unsubscribe(shared);
+        back.leave();
+        assertThat(at.kick(id)).isTrue();
     }
 
     @ParameterizedTest

@@ -62,7 +62,7 @@ class SettingsTest {
                     entry("storage.cold.segment-size", "1MiB"),
                     entry("storage.cold.local-size", "1GiB"),
                     entry("storage.cold.local-age", "1h"),
-                    entry("storage.cold.delete-delay", "7d"),
+                    entry("storage.cold.delete-delay", "30d"),
                     entry("storage.cold.cache", "2MiB"),
                     entry("node.shards", "3"),
                     entry("node.poll-interval", "0"),

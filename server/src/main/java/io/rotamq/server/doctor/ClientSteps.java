@@ -49,7 +49,7 @@ final class ClientSteps {
                                     """
                                     Their sessions no longer expire after a day. Remove them with
                                     `rotamq clients delete`, or give `--session-expiry 24h`. A stored
-                                    session keeps its day until its upgraded worker connects
+                                    session keeps its day until its upgraded worker connects, so start the workers of a plain group within that day
                                     """)
                             .shownBy(node -> node.sessions(ClientSteps::isWorker))
                             .orPossibly(),

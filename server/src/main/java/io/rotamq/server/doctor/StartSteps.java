@@ -13,10 +13,10 @@ final class StartSteps {
                     step(
                                     "time-units",
                                     "Write a time without a unit, in a setting, a flag, the chart's"
-                                        + " `drain`, a file for `apply` or a request",
+                                            + " `drain`, a file for `apply` or a request",
                                     """
                                     Add the unit. A bare `60` meant seconds, so write `60s`. Only
-                                    `0`, keep alives and the session expiry `4294967295` need none
+                                    `0`, keep alives, message expiries and the session expiry `4294967295` need none
                                     """)
                             .shownBy(node -> node.settings().timesWithoutUnit())
                             .orPossibly(),
