@@ -250,7 +250,7 @@ class AnswersHoldOnAllNodesIT {
         client.subscribe("deleted", 1);
         client.leave();
 
-        run(a, "clients delete " + login.clientId());
+        run(a, "clients delete --yes " + login.clientId());
 
         assertThat(b.open().connect(login).sessionPresent()).isFalse();
     }

@@ -51,7 +51,7 @@ class SessionUserIT {
         try (ConfiguredBroker broker = new ConfiguredBroker(directory, "")) {
             broker.client(as("ann").lasting(3_600)).leave();
 
-            assertThat(broker.run("clients delete laptop").status()).isZero();
+            assertThat(broker.run("clients delete --yes laptop").status()).isZero();
 
             assertThat(broker.login(as("bob"))).isZero();
         }

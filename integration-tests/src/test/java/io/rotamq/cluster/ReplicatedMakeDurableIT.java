@@ -105,7 +105,7 @@ class ReplicatedMakeDurableIT {
         startWithBacklog(1_000);
 
         assertThat(rotamq(nodes.n3, "groups make-durable pool")).contains("is now durable");
-        rotamq(nodes.n2, "clients delete old");
+        rotamq(nodes.n2, "clients delete --yes old");
         RawClient dying = explicitWorker(nodes.n3);
         assertThat(dying.receive(KEYS))
                 .allSatisfy(

@@ -29,12 +29,12 @@ class ApiCommandsIT {
         run("clients disconnect w");
         run("publish jobs/1 x");
         assertThat(run("groups list --sort backlog")).containsPattern("jobs/\\+ +\\w+ +1 +0 +1 ");
-        assertThat(run("groups purge g jobs/+")).contains("purged: 1");
+        assertThat(run("groups purge --yes g jobs/+")).contains("purged: 1");
         assertThat(run("status")).containsPattern("purged +1");
         assertThat(run("clients list --state offline"))
                 .containsPattern("w +local +false")
                 .contains("1 of 1");
-        run("clients delete w");
+        run("clients delete --yes w");
         assertThat(Cli.run("clients", "delete", "w", "--admin", api.url()).status()).isOne();
     }
 

@@ -54,7 +54,7 @@ final class SampleRows {
         publish("$delayed/3456000/later/pending", "pending");
         publish("$delayed/" + SHORT_DELAY.toSeconds() + "/later/due", "due");
         publish("$delayed/" + SHORT_DELAY.toSeconds() + "/later/cancelled", "cancelled");
-        broker.json("delayed cancel --topic=later/cancelled");
+        broker.json("delayed cancel --yes --topic=later/cancelled");
     }
 
     /** What holds however long after the short delay the sample is opened. Consumes the state. */

@@ -162,7 +162,8 @@ class GroupChangesIT {
         assertThat(group.metric("paused")).isEqualTo("1.0");
         assertThat(group.output("explain -t NAME/1"))
                 .contains("it would wait: the group is paused");
-        assertThat(group.output("groups seek NAME NAME/# latest")).contains("Moved to latest");
+        assertThat(group.output("groups seek NAME NAME/# latest --yes"))
+                .contains("Moved to latest");
         api.call(
                 "POST",
                 "/publish",

@@ -219,7 +219,7 @@ final class RandomOperator {
                                 .filter(this::isKnownByItsName)
                                 .toList());
         String key = stream.definition.keyOf(anyJob());
-        String command = "streams purge %s --key %s".formatted(stream.name, key);
+        String command = "streams purge --yes %s --key %s".formatted(stream.name, key);
         Map<String, Long> forecast = jobsByGroup(broker.json(command + " --dry-run"));
         Map<String, Long> purged = jobsByGroup(broker.json(command));
         assertThat(purged)
@@ -255,7 +255,7 @@ final class RandomOperator {
         long jobs = part.unfinished.size();
         long forecast =
                 broker.json("groups purge " + group.name + " --dry-run").path("purged").asLong();
-        long purged = broker.json("groups purge " + group.name).path("purged").asLong();
+        long purged = broker.json("groups purge --yes " + group.name).path("purged").asLong();
         assertThat(purged).as("the purged jobs").isBetween(jobs, forecast);
         assertThat(part.isCountedExactly() ? forecast : jobs).as("the forecast").isEqualTo(jobs);
         part.unfinished.clear();
@@ -275,7 +275,7 @@ final class RandomOperator {
     /** They would pass to the next group of that name and filter. */
     void discardLetters(Group group) {
         if (!group.letters.isEmpty()) {
-            broker.run("groups dead-letters " + group.name + " --discard all");
+            broker.run("groups dead-letters " + group.name + " --discard all --yes");
             group.letters.clear();
         }
     }

@@ -196,9 +196,9 @@ class RedefineGroupIT {
         assertThat(succeed("groups jobs @").out())
                 .contains("The backlog is 14: 14 waiting", "later jobs (8)");
 
-        succeed("streams purge @-2 --key b");
+        succeed("streams purge --yes @-2 --key b");
         assertThat(group().at("/waiting/messages").asInt()).isEqualTo(11);
-        assertThat(succeed("groups purge @").err()).contains("from after the change (5)");
+        assertThat(succeed("groups purge --yes @").err()).contains("from after the change (5)");
         api.awaitValue("/group?share=" + name, "/stream", named("@-2"));
         assertThat(group().at("/waiting/messages").asInt()).isEqualTo(5);
         assertThat(group().at("/dropped/purged").asInt()).isEqualTo(9);
@@ -284,7 +284,7 @@ class RedefineGroupIT {
         publish("a", "1");
         succeed("groups set @ --filter @/b");
         succeed("groups set @ --max-members 7");
-        succeed("groups purge @");
+        succeed("groups purge --yes @");
         api.awaitValue("/group?share=" + name, "/filter", named("@/b"));
 
         assertThat(group().at("/settings/max-members").asInt()).isEqualTo(7);

@@ -149,6 +149,25 @@ class ConsentIT {
         group.output(command + " --discard");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "groups purge NAME",
+                "groups seek NAME latest",
+                "streams purge NAME --key NAME/0",
+                "streams unsubscribe NAME NAME"
+            })
+    void aScriptDropsNoJobUnlessItSaysSo(String command) {
+        TestGroup group = TestGroup.pool(api, "--key topic");
+        group.publish(3, 1);
+        group.await("/waiting/messages", 3);
+
+        assertThat(refusal(group, command)).contains("3 unfinished jobs", "--discard");
+
+        assertThat(group.view().at("/waiting/messages").asLong()).isEqualTo(3);
+        assertThat(group.output(command + " --discard")).contains("3");
+    }
+
     @Test
     void aResetThatUncoversAStricterRuleNeedsConsent() {
         TestGroup group = new TestGroup(api, "plain", "shared");
@@ -299,7 +318,7 @@ class ConsentIT {
         assertThat(api.call("POST", discard, "{'all':true}").path("remaining").asLong())
                 .isEqualTo(3);
         group.await("/waiting/messages", 0);
-        group.output("clients delete NAME-a");
+        group.output("clients delete --yes NAME-a");
 
         group.output("groups delete NAME");
 

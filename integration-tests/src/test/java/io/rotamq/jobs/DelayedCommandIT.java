@@ -148,7 +148,7 @@ class DelayedCommandIT {
         assertThat(partly.status()).isOne();
         assertThat(partly.err()).contains("no delayed message " + ids.get(1), "cancelled 1 of 2");
         assertThat(rotamq(admin, "streams delete rotamq-delayed").err()).contains("cancel --all");
-        assertThat(rotamq(admin, "delayed cancel --topic " + topic + "/many").out())
+        assertThat(rotamq(admin, "delayed cancel --yes --topic " + topic + "/many").out())
                 .contains("Cancelled 1098 ");
         assertThat(listed("id")).containsExactly(ids.getFirst());
     }
@@ -183,7 +183,7 @@ class DelayedCommandIT {
         String trace = json(admin, "trace --detach --filter " + topic).path("id").asString();
         RawClient publisher = broker.v5();
         publisher.publish("$delayed/600/" + topic, "never", 1);
-        rotamq(admin, "delayed cancel --topic " + topic);
+        rotamq(admin, "delayed cancel --yes --topic " + topic);
         publisher.publish("$delayed/0/" + topic, "job", 1);
         subscriber.receive();
         rotamq(admin, "trace stop " + trace);

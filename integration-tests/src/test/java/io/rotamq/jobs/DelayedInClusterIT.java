@@ -59,7 +59,7 @@ class DelayedInClusterIT {
                                 IntStream.range(0, COUNT).mapToObj(Integer::toString).toList());
             }
             await().atMost(PATIENCE).until(() -> delayed(nodes, 0, "list").contains("1 of 1"));
-            assertThat(delayed(nodes, 1, "cancel --topic imported")).contains("Cancelled 1 ");
+            assertThat(delayed(nodes, 1, "cancel --yes --topic imported")).contains("Cancelled 1 ");
             assertThat(delayed(nodes, 0, "list")).contains("0 of 0");
         }
     }

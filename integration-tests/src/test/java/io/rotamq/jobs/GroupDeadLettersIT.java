@@ -93,7 +93,8 @@ class GroupDeadLettersIT {
         group.await("/connected", 0);
         assertThat(group.output("groups list --problems"))
                 .contains(group.subscription + ": 1 dead letter awaits");
-        assertThat(group.output("groups dead-letters NAME --discard all")).contains("discarded: 1");
+        assertThat(group.output("groups dead-letters NAME --discard all --yes"))
+                .contains("discarded: 1");
     }
 
     @ParameterizedTest

@@ -184,7 +184,7 @@ class GroupJobsIT {
             group.await("/failing/jobs", 1);
             path = path(group, first.get("/group/jobs?share=" + name).at("/items/0/id").asString());
             group.output("groups jobs NAME --skip all");
-            group.output("groups dead-letters NAME --discard all");
+            group.output("groups dead-letters NAME --discard all --yes");
         }
         try (ApiBroker second = TestGroup.broker(data)) {
             JsonNode job = second.get(path);

@@ -79,11 +79,11 @@ class PurgeScopeIT {
         run("groups set line-2 --partitions 2 --wait");
         run("groups set line --partitions 2 --wait");
 
-        assertThat(run("streams purge line --key m17").out()).contains("1 dead letter.");
+        assertThat(run("streams purge --yes line --key m17").out()).contains("1 dead letter.");
 
         assertThat(letters("line")).isZero();
         assertThat(letters("line-2")).isOne();
-        assertThat(run("streams purge line-2 --key m17").out()).contains("1 dead letter.");
+        assertThat(run("streams purge --yes line-2 --key m17").out()).contains("1 dead letter.");
         assertThat(letters("line-2")).isZero();
     }
 
@@ -96,7 +96,7 @@ class PurgeScopeIT {
         publish("other/m17", "job");
         reject("other");
 
-        Cli purge = run("streams purge press --key m17");
+        Cli purge = run("streams purge --yes press --key m17");
 
         assertThat(purge.out()).contains("1 dead letter.");
         assertThat(purge.err()).contains("is not that of the group $share/press/", "press-2");
@@ -106,9 +106,13 @@ class PurgeScopeIT {
         reject("other");
         run("groups set other --partitions 2 --wait");
         run("streams delete press --discard");
-        assertThat(Cli.run("streams", "purge", "press", "--key", "m17", "--admin", api.url()).err())
+        assertThat(
+                        Cli.run(
+                                        "streams", "purge", "--yes", "press", "--key", "m17",
+                                        "--admin", api.url())
+                                .err())
                 .contains("several deleted streams had the name press");
-        assertThat(run("streams purge press-2 --key m17").out()).contains("1 dead letter.");
+        assertThat(run("streams purge --yes press-2 --key m17").out()).contains("1 dead letter.");
         assertThat(letters("other")).isOne();
     }
 
@@ -122,7 +126,7 @@ class PurgeScopeIT {
         run("groups set audit --partitions 2 --wait");
         run("groups set mill --partitions 2 --wait");
 
-        assertThat(run("streams purge mill-2 --key m17").out()).contains("1 dead letter.");
+        assertThat(run("streams purge --yes mill-2 --key m17").out()).contains("1 dead letter.");
 
         assertThat(letters("audit")).isOne();
     }
@@ -133,7 +137,7 @@ class PurgeScopeIT {
         run("groups delete oven");
         run("groups create oven oven/# --key topic-level:3");
 
-        assertThat(run("streams purge oven --key m17").out()).contains("0 dead letters");
+        assertThat(run("streams purge --yes oven --key m17").out()).contains("0 dead letters");
         run("groups dead-letters oven --redrive all");
 
         assertThat(api.get("/group/jobs?share=oven").at("/items/0/key").asString())
@@ -157,20 +161,20 @@ class PurgeScopeIT {
 
         assertThat(group("saw").at("/waiting/messages").asInt()).isEqualTo(2);
         assertThat(letters("saw")).isOne();
-        assertThat(run("streams purge saw --key m17").out())
+        assertThat(run("streams purge --yes saw --key m17").out())
                 .contains("2 unfinished jobs and 1 dead letter");
     }
 
     @Test
     void saysWhatTheKeysLookLikeIfNoMessageHasTheKey() {
         run("groups create meters meters/# --key topic");
-        assertThat(run("streams purge meters --key m17").err()).contains("its whole topic");
+        assertThat(run("streams purge --yes meters --key m17").err()).contains("its whole topic");
         publish("meters/m16", "job");
         publish("meters/m17", "job");
 
-        assertThat(run("streams purge meters --key m17").err())
+        assertThat(run("streams purge --yes meters --key m17").err())
                 .contains("its whole topic, such as \"meters/m17\"");
-        assertThat(run("streams purge meters --key meters/m17").err()).isEmpty();
+        assertThat(run("streams purge --yes meters --key meters/m17").err()).isEmpty();
     }
 
     @ParameterizedTest
@@ -204,7 +208,7 @@ class PurgeScopeIT {
         List<String> before = api.get(trace).findValuesAsString("payload");
         assertThat(before).filteredOn(each -> each.contains("of-m17")).hasSizeGreaterThan(1);
 
-        run("streams purge " + share + " --key m17");
+        run("streams purge --yes " + share + " --key m17");
 
         assertThat(api.get(trace).findValuesAsString("payload"))
                 .contains("unrelated-m17")

@@ -111,7 +111,8 @@ class ReplayAndPurgeIT {
 
         assertThat(group.output("groups replay NAME --since 0s"))
                 .contains("0 finished jobs", "backlog 50");
-        assertThat(group.output("groups seek NAME 0s")).contains("Dropped 50 unfinished jobs.");
+        assertThat(group.output("groups seek --yes NAME 0s"))
+                .contains("Dropped 50 unfinished jobs.");
 
         assertThat(purged() - before).isEqualTo(50);
         assertThat(group.output("groups show NAME"))
@@ -161,7 +162,7 @@ class ReplayAndPurgeIT {
         RawClient first = group.worker("a");
         group.publish(4, 2);
         finish(group, first, 4);
-        group.output("streams purge NAME --key 0");
+        group.output("streams purge --yes NAME --key 0");
         Path backup = directory.resolve("backup");
         Path data = directory.resolve("restored");
         group.output("backup " + backup);
@@ -182,10 +183,10 @@ class ReplayAndPurgeIT {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "groups purge NAME",
+                "groups purge --yes NAME",
                 "groups delete NAME --discard",
                 "streams delete NAME --discard",
-                "groups seek NAME latest"
+                "groups seek --yes NAME latest"
             })
     void everyCommandThatGivesJobsUpSaysHowManyAndCountsThem(String command) {
         TestGroup group = TestGroup.pool(api, "--key topic --partitions 2");
@@ -224,7 +225,7 @@ class ReplayAndPurgeIT {
         giveUp(group, 2, "no total");
         group.publish(4, 2);
 
-        assertThat(group.output("streams purge NAME --key 1"))
+        assertThat(group.output("streams purge --yes NAME --key 1"))
                 .contains(
                         "Purged 3 messages of the key 1, with 2 unfinished jobs and 1 dead"
                                 + " letter.");
@@ -274,7 +275,7 @@ class ReplayAndPurgeIT {
         long before = purged();
         int jobs = finished ? 1 : 2;
 
-        assertThat(group.output("streams purge " + purge))
+        assertThat(group.output("streams purge --yes " + purge))
                 .contains(
                         "Purged " + (jobs + 1) + " messages",
                         jobs + " unfinished job",
@@ -318,9 +319,9 @@ class ReplayAndPurgeIT {
         group.publish(2, 2);
         long before = purged();
 
-        assertThat(group.output("streams purge NAME-2 --key 1"))
+        assertThat(group.output("streams purge --yes NAME-2 --key 1"))
                 .contains("Purged 0 messages", "0 dead letters");
-        Cli purge = group.cli("streams purge NAME --key 1");
+        Cli purge = group.cli("streams purge --yes NAME --key 1");
 
         assertThat(purge.out()).contains("Purged 1 message", "1 dead letter");
         assertThat(purge.err()).contains("read as topic-level:2", group.name + "-2");
@@ -334,7 +335,7 @@ class ReplayAndPurgeIT {
         group.output("groups set NAME --partitions 2 --wait");
         group.publish(1, 1);
 
-        Cli purge = group.cli("streams purge NAME-2 --key NAME/0");
+        Cli purge = group.cli("streams purge --yes NAME-2 --key NAME/0");
 
         assertThat(purge.out()).contains("Purged 1 message");
         assertThat(purge.err()).contains("streams purge " + group.name + " --key");
@@ -353,7 +354,7 @@ class ReplayAndPurgeIT {
                 "/publish",
                 "{'topic':'%s/m','payload':'{\\'n\\':3}','qos':1}".formatted(group.name));
 
-        assertThat(group.cli("streams purge NAME --key m").err())
+        assertThat(group.cli("streams purge --yes NAME --key m").err())
                 .contains("wait for a missing number (1)");
     }
 
@@ -369,7 +370,7 @@ class ReplayAndPurgeIT {
                 publisher.publish(group.name + "/new", "later", i == 2_099 ? 1 : 0);
             }
         }
-        group.output("streams purge NAME --key new");
+        group.output("streams purge --yes NAME --key new");
 
         assertThat(group.output("streams find NAME --newest-first").lines())
                 .singleElement()
@@ -394,6 +395,7 @@ class ReplayAndPurgeIT {
                         api.url(),
                         "--discard",
                         "all",
+                        "--yes",
                         "--error",
                         "exit status 22");
         Cli example =
@@ -406,6 +408,7 @@ class ReplayAndPurgeIT {
                         api.url(),
                         "--discard",
                         "all",
+                        "--yes",
                         "--error",
                         "exit status 2");
 

@@ -206,7 +206,7 @@ class OneRowPerJobIT {
     }
 
     private void seek(String position) {
-        pool.rotamq("groups", "seek", pool.name, position);
+        pool.rotamq("groups", "seek", pool.name, position, "--yes");
     }
 
     private void rebuild() throws Exception {

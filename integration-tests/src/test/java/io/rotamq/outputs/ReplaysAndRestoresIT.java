@@ -80,7 +80,7 @@ class ReplaysAndRestoresIT {
     void aSeekToJobsThatWereNeverAppliedSkipsNone(String type) throws Exception {
         DatabasePool pool = pool().create(type);
         pool.publish(jobs(0, 20));
-        pool.rotamq("groups", "seek", pool.name, "latest");
+        pool.rotamq("groups", "seek", pool.name, "latest", "--yes");
         pool.publish(jobs(20, 30));
         pool.drain(INSERT);
         assertThat(pool.jobs()).hasSize(10);
@@ -156,7 +156,7 @@ class ReplaysAndRestoresIT {
         try (TestBroker first = ExactlyOnceIT.administered(directory)) {
             pool = new DatabasePool(first, Postgres.shared().newSchema()).execute(TABLE);
             pool.create(type).publish(jobs(0, 6));
-            pool.rotamq("groups", "seek", pool.name, "latest");
+            pool.rotamq("groups", "seek", pool.name, "latest", "--yes");
         }
         try (TestBroker second = ExactlyOnceIT.administered(directory)) {
             pool = pool.at(second.port(), second.admin());

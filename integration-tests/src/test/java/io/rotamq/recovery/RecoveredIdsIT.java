@@ -76,7 +76,7 @@ class RecoveredIdsIT {
             Cli.output("cluster", "recover", "--force", "--data", cluster.data("n3").toString());
             cluster.start(ALL);
             cluster.awaitReplicated();
-            Cli.output("streams", "seek", "jobs", "pool", "earliest", "--admin", cluster.url("n1"));
+            Cli.output("groups", "seek", "pool", "earliest", "--admin", cluster.url("n1"));
             run(cluster, "recovered");
         }
 

@@ -68,7 +68,7 @@ class StreamDiskSpaceIT {
             assertThat(dataBytes(node)).isGreaterThan(150 * MIB);
         }
 
-        operator.groups("seek g latest");
+        operator.groups("seek g latest --yes");
 
         await().atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofSeconds(1))

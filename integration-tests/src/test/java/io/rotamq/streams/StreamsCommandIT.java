@@ -247,7 +247,7 @@ class StreamsCommandIT {
         operator.streams("create saved --topic saved");
         List.of("0", "1", "2").forEach(each -> broker.v5().publish("saved", each, 1));
         operator.streams("subscribe saved g");
-        operator.groups("seek g saved 1");
+        operator.groups("seek g saved 1 --yes");
         assertThat(StreamOperator.rotamq("backup", backup, "--admin", operator.url()).status())
                 .isZero();
 

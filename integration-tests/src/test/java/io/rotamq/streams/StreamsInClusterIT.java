@@ -67,7 +67,7 @@ class StreamsInClusterIT {
             operator.streams("create archive --topic archive/# --partitions 3 --key topic");
             operator.streams("subscribe archive g");
             archive(broker.port(), 0);
-            operator.groups("seek g archive/# latest");
+            operator.groups("seek g archive/# latest --yes");
             archive(broker.port(), 15);
             await().atMost(PATIENCE).until(() -> admin.metric(SEGMENTS) == 27);
         }
@@ -286,7 +286,7 @@ class StreamsInClusterIT {
         nodes.operator(2).groups("seek g " + name + "/# earliest");
         workers.await(() -> workers.seen.size() == 60);
         workers.await(() -> subscription(0).path("lag").asInt() == 0);
-        assertThat(nodes.operator(0).streams("purge " + name + " --key k7"))
+        assertThat(nodes.operator(0).streams("purge --yes " + name + " --key k7"))
                 .contains("Purged 1 message of");
         assertThat(
                         StreamOperator.rotamq(

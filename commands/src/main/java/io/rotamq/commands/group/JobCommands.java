@@ -105,7 +105,7 @@ final class JobCommands {
             } else if (retry != null) {
                 answer = decideAll(broker, path);
             } else {
-                answer = discard.send(consent -> decideAll(broker, consent.addTo(path)));
+                answer = discard.sendUndoable(consent -> decideAll(broker, consent.addTo(path)));
             }
             answer.path("left-out")
                     .forEach(

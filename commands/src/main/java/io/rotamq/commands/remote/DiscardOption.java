@@ -5,12 +5,13 @@ import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.commands.terminal.Table;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
 /**
  * How a command gets consent to what it destroys. On a terminal it shows the broker's count and
- * asks, and the broker then destroys no more than that. A script gets the default of the route.
+ * asks, and the broker then destroys no more than that. A script is refused with the count.
  */
 public final class DiscardOption {
     private static final String PARAMETER = "discard";
@@ -24,11 +25,11 @@ public final class DiscardOption {
     public static final class Yes {
         @Option(
                 names = {"-y", "--yes"},
-                description = "With --discard all: do not ask first.")
+                description = "With --discard all: go ahead without asking.")
         private boolean yes;
 
         public JsonNode send(Request request) throws AdminClient.Failed {
-            return DiscardOption.send(yes, request);
+            return DiscardOption.send(yes, "--yes", request);
         }
     }
 
@@ -64,18 +65,24 @@ public final class DiscardOption {
         }
     }
 
-    /** Whether somebody is to be asked. */
-    public boolean asks() {
-        return !discard && Confirmation.ofTerminal().isPresent();
+    /** Whether the command may destroy without a count. */
+    public boolean isGiven() {
+        return discard;
     }
 
     public JsonNode send(Request request) throws AdminClient.Failed {
-        return send(discard, request);
+        return send(discard, "--discard", request);
     }
 
-    private static JsonNode send(boolean discard, Request request) throws AdminClient.Failed {
-        if (discard || Confirmation.ofTerminal().isEmpty()) {
-            return request.send(new Consent(discard ? "true" : ""));
+    /** For what can be undone: a script needs no consent. */
+    public JsonNode sendUndoable(Request request) throws AdminClient.Failed {
+        return send(discard || Confirmation.ofTerminal().isEmpty(), "--discard", request);
+    }
+
+    private static JsonNode send(boolean given, String flag, Request request)
+            throws AdminClient.Failed {
+        if (given) {
+            return request.send(new Consent("true"));
         }
         Consent consent = new Consent("false");
         while (true) {
@@ -85,6 +92,9 @@ public final class DiscardOption {
                 JsonNode problem = refusal.problem();
                 if (!problem.has("confirm")) {
                     throw refusal;
+                }
+                if (Confirmation.ofTerminal().isEmpty()) {
+                    throw withoutTerminal(problem, flag);
                 }
                 confirm(Table.escapeControls(problem.path("question").asString("")));
                 long count = problem.at("/losses/0/count").asLong(-1);
@@ -96,9 +106,29 @@ public final class DiscardOption {
         }
     }
 
-    /** Fails unless the person at the terminal agrees. */
+    private static AdminClient.Failed withoutTerminal(JsonNode problem, String flag) {
+        String losses =
+                problem.path("losses")
+                        .valueStream()
+                        .map(loss -> loss.path("text").asString(""))
+                        .collect(Collectors.joining(", and "));
+        return new AdminClient.Failed(
+                "nothing was changed: this would give up "
+                        + Table.escapeControls(losses)
+                        + "; to go ahead, add "
+                        + flag,
+                ExitStatus.FAILED);
+    }
+
+    /** Fails unless a person at a terminal agrees. */
     public static void confirm(String question) throws AdminClient.Failed {
-        if (!Confirmation.ofTerminal().orElseThrow().ask(question + " Go on?")) {
+        Confirmation terminal = Confirmation.ofTerminal().orElse(null);
+        if (terminal == null) {
+            throw new AdminClient.Failed(
+                    "nothing was changed. " + question + " To go ahead, add --discard",
+                    ExitStatus.FAILED);
+        }
+        if (!terminal.ask(question + " Go on?")) {
             throw new AdminClient.Failed("nothing was changed", ExitStatus.FAILED);
         }
     }

@@ -52,7 +52,7 @@ final class PurgeCommand extends JsonApiCommand {
     @Override
     protected void execute(AdminClient broker) throws AdminClient.Failed {
         Consent consent = new Consent("");
-        if (discard.asks() && !onlyCounts) {
+        if (!discard.isGiven() && !onlyCounts) {
             JsonNode counted = run(broker, true, consent);
             if (counted.path("messages").asLong(0) + counted.path("dead-letters").asLong(0) > 0) {
                 DiscardOption.confirm(question(counted));

@@ -338,12 +338,19 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
     @Command(
             name = "unsubscribe",
             description =
-                    "Removes a durable group from a stream, even with a backlog, and keeps the"
+                    "Removes a durable group from a stream, and keeps the"
                             + " stream. Its workers become a plain group.")
-    int unsubscribe(@Mixin JsonOptions api, @Mixin StreamArguments.OfSubscription subscription) {
+    int unsubscribe(
+            @Mixin JsonOptions api,
+            @Mixin StreamArguments.OfSubscription subscription,
+            @Mixin DiscardOption discard) {
         return run(
                 api,
-                broker -> broker.delete(subscription.groupPath(), Map.of()),
+                broker ->
+                        discard.send(
+                                consent ->
+                                        broker.delete(
+                                                consent.addTo(subscription.groupPath()), Map.of())),
                 answer ->
                         printLine(
                                 "Deleted the durable group "

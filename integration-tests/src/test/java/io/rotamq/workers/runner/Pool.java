@@ -11,6 +11,7 @@ import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.process.Commands;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A group of its own at a broker, plain or durable, with the commands that an operator uses. */
 public final class Pool {
@@ -35,7 +36,10 @@ public final class Pool {
         }
         if (kind == Kind.DURABLE) {
             rotamq("streams", "create", name, "--topic", name + "/#", "--partitions=1");
-            rotamq("streams", "subscribe", name, name, "--type=shared");
+            // With max-attempts alone, that number decides when a job is given up.
+            List<String> attempts =
+                    Stream.of(options).filter(each -> each.startsWith("--max-attempts=")).toList();
+            rotamq("streams", "subscribe", name, name, "--type=shared", attempts);
         }
         if (options.length > 0) {
             set(options);

@@ -20,12 +20,12 @@ final class ScriptSteps {
                             """),
                     step(
                             "confirmations",
-                            "Run commands that skip, discard, cancel or delete from a script on a"
-                                    + " terminal",
+                            "Purge, seek, discard, cancel or delete with a command in a script",
                             """
-                            Add `--yes` to `groups jobs --skip all`, `dead-letters --discard all`,
-                            `delayed cancel`, `clients delete` and `streams purge`, or they show a
-                            count and ask
+                            Add `--yes` to `groups purge` and `seek`, `streams purge`,
+                            `dead-letters --discard all`, `delayed cancel` and `clients delete`.
+                            Without it they fail with a count of what would go, or on a terminal
+                            ask. `groups jobs --skip all` asks there too
                             """),
                     step(
                             "shorter-bans",
@@ -63,7 +63,7 @@ final class ScriptSteps {
                     step(
                             "stream-requests",
                             "Send `/api/v1/streams` an unknown query parameter, or a body over 256"
-                                + " KiB",
+                                    + " KiB",
                             "Expect 400 or 413, as from every other route"),
                     step(
                             "old-routes",
