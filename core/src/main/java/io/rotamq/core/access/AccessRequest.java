@@ -18,6 +18,8 @@ public sealed interface AccessRequest {
     }
 
     /**
+     * A subscription.
+     *
      * @param durable whether it joins or creates a durable group
      */
     record Subscribing(SubscriptionFilter filter, int qos, boolean durable)

@@ -21,7 +21,7 @@ class StreamIdsTest {
         List<String> ids = new ArrayList<>();
         for (int start = 0; start < 3; start++) {
             world.publish(2, "a");
-            ids.add(Long.toString(JobIds.at(world, 2 * start).stream()));
+            ids.add(Long.toString(JobIds.at(world, 2L * start).stream()));
             world.crash();
         }
 

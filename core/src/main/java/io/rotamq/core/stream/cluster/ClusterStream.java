@@ -114,7 +114,6 @@ final class ClusterStream {
                 new RequestHandler(
                         owned,
                         this::definition,
-                        node.streams(),
                         cutovers,
                         home.streams().imports(),
                         leaders,

@@ -20,7 +20,6 @@ import io.rotamq.core.stream.peer.StatusCodec;
 import io.rotamq.core.stream.purge.PurgeRequest;
 import io.rotamq.core.stream.seek.SeekRequest;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -45,7 +44,6 @@ final class RequestHandler {
 
     private final OwnedPartitions owned;
     private final Supplier<StreamDefinition> definition;
-    private final Map<Long, ClusterStream> streams;
     private final Cutovers cutovers;
     private final BacklogImports imports;
     private final PartitionLeaders leaders;
@@ -54,7 +52,6 @@ final class RequestHandler {
     RequestHandler(
             OwnedPartitions owned,
             Supplier<StreamDefinition> definition,
-            Map<Long, ClusterStream> streams,
             Cutovers cutovers,
             BacklogImports imports,
             PartitionLeaders leaders,
@@ -65,7 +62,6 @@ final class RequestHandler {
         this.cutovers = cutovers;
         this.owned = owned;
         this.definition = definition;
-        this.streams = streams;
     }
 
     void handle(Decoder in, Callback<Encoder> reply) {

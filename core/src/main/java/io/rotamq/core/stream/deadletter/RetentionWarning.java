@@ -37,15 +37,17 @@ final class RetentionWarning {
 
     void checkLimits(Retention retention, DeadLetterIndex index, Callback<Boolean> then) {
         String text =
-                "the retention of stream %s will soon remove dead letters that await a decision";
-        check(retention, index, EXPIRING, text.formatted(stream), then);
+                "the retention of stream %s will soon remove dead letters that await a decision"
+                        .formatted(stream);
+        check(retention, index, EXPIRING, text, then);
     }
 
     void checkRoom(long bytes, DeadLetterIndex index, Callback<Boolean> then) {
         String text =
-                "stream %s is nearly full, and then jobs that are given up stay in their groups;"
-                        + " redrive or discard the oldest dead letters";
-        check(new Retention(0, bytes, 0, false), index, FULL, text.formatted(stream), then);
+                ("stream %s is nearly full, and then jobs that are given up stay in their groups;"
+                                + " redrive or discard the oldest dead letters")
+                        .formatted(stream);
+        check(new Retention(0, bytes, 0, false), index, FULL, text, then);
     }
 
     private void check(
