@@ -88,7 +88,7 @@ class GroupsCommandIT {
     @Test
     void printsWhatProgramsCanRead() {
         assertThat(groups("list", "--json")).isZero();
-        assertThat(out.toString().replaceAll("\\s", "")).isEqualTo("{\"groups\":[]}");
+        assertThat(out.toString().replaceAll("\\s", "")).startsWith("{\"items\":[],\"total\":0,");
     }
 
     @Test
@@ -181,10 +181,11 @@ class GroupsCommandIT {
     @Test
     void findsThePortInTheConfiguration() throws IOException {
         int port = URI.create(admin.url()).getPort();
+        Files.createFile(directory.resolve("tokens"));
         Path file =
                 Files.writeString(
                         directory.resolve("rotamq.yaml"),
-                        "admin:\n  host: 0.0.0.0\n  port: " + port + "\n");
+                        "admin:\n  host: 0.0.0.0\n  tokens-file: tokens\n  port: " + port + "\n");
 
         assertThat(run("groups", "list", "--config", file.toString())).isZero();
 

@@ -86,7 +86,11 @@ class StreamsCommandIT {
 
         assertThat(first.properties().users())
                 .extracting(each -> each.name() + "=" + each.value())
-                .containsExactly("key=k7", "stream=jobs", "partition=0", "offset=0", "attempt=1");
+                .hasSize(6)
+                .startsWith("key=k7", "stream=jobs", "partition=0", "offset=0", "attempt=1")
+                .last()
+                .asString()
+                .startsWith("stream-id=");
         assertThat(operator.streams("show jobs"))
                 .contains("backlog 2")
                 .containsPattern("k7 +0 +0 +1 +unacknowledged");

@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of one check.
  *
- * @param level {@code ok}, {@code warning} or {@code error}; before an upgrade also {@code note}
+ * @param level "ok", "warning" or "error"; before an upgrade also "note"
  * @param node null for the whole cluster, or for a node that does not run
- * @param fix null only if the level is {@code ok} or {@code note}
+ * @param fix null only if the level is "ok" or "note"
  */
 public record Finding(
         String level, String check, @Nullable String node, String text, @Nullable String fix) {
