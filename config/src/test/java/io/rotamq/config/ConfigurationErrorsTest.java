@@ -72,7 +72,7 @@ class ConfigurationErrorsTest {
                 "limits.connect-timeout|soon|\"soon\" is not a duration; allowed: a duration from"
                         + " 100ms to 5m (ms, s, m, h, d)",
                 "limits.connect-timeout|14|\"14\" has no unit: write 14s, 14m, 14h or 14d; allowed:"
-                    + " a duration from 100ms to 5m (ms, s, m, h, d)",
+                        + " a duration from 100ms to 5m (ms, s, m, h, d)",
                 "limits.connect-timeout|1h|1h is out of range; allowed: a duration from 100ms to 5m"
                         + " (ms, s, m, h, d)",
                 "mqtt.client-id-pattern|(|\"(\" is not a regular expression: Unclosed group;"

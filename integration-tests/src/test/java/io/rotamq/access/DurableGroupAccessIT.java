@@ -111,7 +111,7 @@ class DurableGroupAccessIT {
             assertThat(hooked.run("groups create pool jobs/#").status()).isZero();
             String login =
                     "{'result': 'allow', 'acl': [{'permission': 'allow', 'action': 'subscribe',"
-                        + " 'topic': '%s'}]}";
+                            + " 'topic': '%s'}]}";
             for (String topic : List.of("jobs/#", "$share/pool/#", "$share/other/jobs/#")) {
                 service.answer(200, login.formatted(topic));
                 assertThat(join(hooked, "a", POOL).codes())

@@ -82,7 +82,7 @@ class RandomApplyIT extends ApplyingBroker {
                                                         ", key: topic",
                                                         ", key: topic, deduplicate.id: 'json:id'",
                                                         ", key: client-id, deduplicate.id:"
-                                                            + " 'json:id'")
+                                                                + " 'json:id'")
                                                 + rarely("partitions: 2")
                                                 + rarely("keep: 1h")
                                                 + rarely("max-members: 3")

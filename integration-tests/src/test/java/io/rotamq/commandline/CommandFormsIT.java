@@ -27,7 +27,10 @@ import tools.jackson.databind.json.JsonMapper;
 /** The forms of commands that people try first, and what they are told when one fails. */
 @Timeout(120)
 class CommandFormsIT {
-    @AutoClose private static final TestBroker broker = TestBroker.administered();
+    @AutoClose
+    private static final TestBroker broker =
+            TestBroker.administered("mqtt.control-characters=allow");
+
     @AutoClose private static final Admin admin = broker.admin();
     @TempDir Path directory;
 

@@ -161,7 +161,7 @@ class BenchCommandIT {
                 BenchRun.against(
                         broker.port(),
                         "share --rate 200 --warmup 300ms --duration 0.3s --topic-prefix <b> -u me"
-                            + " -P secret --json --html "
+                                + " -P secret --json --html "
                                 + html);
 
         assertThat(run.out()).as(run.err()).contains("<b>").doesNotContain("secret");

@@ -58,7 +58,7 @@ class MonitoringFilesIT {
                     broker,
                     "",
                     "{\"name\": \"s\", \"topics\": [\"s/#\"], \"key\": \"topic\","
-                        + " \"sequence.number\": \"json:n\"}");
+                            + " \"sequence.number\": \"json:n\"}");
             post(broker, "/s/subscriptions", "{\"share\": \"g\", \"filter\": \"s/#\"}");
             broker.v5().subscribe("$share/g/jobs", 1);
             lines.addAll(Scrape.of(broker).lines());

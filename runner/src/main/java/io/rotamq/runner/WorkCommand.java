@@ -44,8 +44,8 @@ import picocli.CommandLine.Spec;
             "An endpoint gets a POST with the headers Job-Topic, Job-Key and more. 2xx means"
                     + " done; 408, 421, 425, 429, 5xx and no answer a retry; other 4xx dead.",
             "The runner pauses, and gives its jobs back without using attempts, if it cannot"
-                + " connect or start the command (status 126 or 127), or if all jobs get a"
-                + " redirect, 401, 403, 404 or 503.",
+                    + " connect or start the command (status 126 or 127), or if all jobs get a"
+                    + " redirect, 401, 403, 404 or 503.",
             "",
             "Exit status: 0 stopped by a signal or --until-empty, 1 refused by the broker or"
                     + " stopped with jobs unfinished, 2 wrong usage or set-up."

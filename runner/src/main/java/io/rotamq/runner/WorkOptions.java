@@ -132,7 +132,7 @@ final class WorkOptions {
             paramLabel = "TIME",
             description =
                     "With --client-id: how long the session outlives a connection (default: for"
-                        + " ever).")
+                            + " ever).")
     private @Nullable String sessionExpiry;
 
     @Option(

@@ -176,7 +176,7 @@ final class BrokerSession {
         return switch (code) {
             case REFUSED ->
                     ": check the subscription type, the start and the key filters, and that the"
-                        + " group has no other store"
+                            + " group has no other store"
                             + REASON;
             case 0x87 -> ": not authorized";
             case 0x97 -> ": the group is exclusive or full";

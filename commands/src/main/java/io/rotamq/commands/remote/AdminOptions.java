@@ -47,7 +47,7 @@ public final class AdminOptions {
             paramLabel = "FILE",
             description =
                     "A file that holds the admin token (default: the variable ROTAMQ_TOKEN, or a"
-                        + " local broker's own token).")
+                            + " local broker's own token).")
     private @Nullable Path tokenFile;
 
     @Option(

@@ -22,7 +22,7 @@ public final class AdminSettings {
                     ValueTypes.host(),
                     "127.0.0.1",
                     "The address to listen on. Beyond loopback, the broker refuses to start without"
-                        + " `admin.tokens-file`.");
+                            + " `admin.tokens-file`.");
     public static final Setting<Integer> PORT =
             Setting.of("admin.port", NumericTypes.port(), "8080", "The port; 0 picks a free one.");
 

@@ -69,8 +69,8 @@ final class ClusterLinkOptions {
                     ValueTypes.flag(),
                     "false",
                     "Allow the ports for the link, replication and adoption beyond loopback without"
-                        + " certificates. Whoever reaches them can read messages and act as a"
-                        + " node.");
+                            + " certificates. Whoever reaches them can read messages and act as a"
+                            + " node.");
     static final Setting<Long> QUEUE =
             Setting.of(
                     "cluster.link.queue",

@@ -9,7 +9,7 @@ public enum LossCause {
             "The session's queue was full: it outgrew its quota, which ends the session, or reached"
                     + " a limit that is set.",
             "Use a persistent session, and raise storage.queues.max-bytes or the session.max-queued"
-                + " limits. `rotamq clients show` names the limit in force."),
+                    + " limits. `rotamq clients show` names the limit in force."),
     QUEUED_TOO_LONG(
             "They were queued for longer than session.max-queued-age.",
             "Raise session.max-queued-age, or reconnect the client sooner."),

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class ControlCharacterPolicy {
     public static final String REASON =
             "control characters are refused (mqtt.control-characters): remove any tab or line"
-                + " break";
+                    + " break";
 
     /** Logged for such a topic while the policy is {@code allow}. */
     public static final EventType ALLOWED = EventType.warning("control_characters");

@@ -106,7 +106,7 @@ public final class DatabaseOptions implements OutputOptions {
         require(
                 !atLeastOnce || replaced.isEmpty(),
                 "--at-least-once names no database to the broker, so it needs no"
-                    + " --replace-database");
+                        + " --replace-database");
         DatabaseAddress address = DatabaseAddress.parse(database, System.getenv());
         address.warnings().forEach(log);
         if (passwordFile != null) {

@@ -45,7 +45,7 @@ final class WorkerSteps {
                     step(
                                     "one-database",
                                     "Give the `--database` runners or Java workers of one group"
-                                        + " several databases",
+                                            + " several databases",
                                     """
                                     Give them one database, or key filters that do not
                                     overlap. The first database that joins after the upgrade keeps

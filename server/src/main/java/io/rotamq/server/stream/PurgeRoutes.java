@@ -59,7 +59,7 @@ public final class PurgeRoutes implements ApiModule {
             if (!consent.isCounted() && consent.limit() == 0 && !Seeks.isDryRun(body)) {
                 throw ApiException.badRequest(
                         "discard: counting a key takes several requests; use dry-run, and then its"
-                            + " confirm");
+                                + " confirm");
             }
             return step(request.path("stream"), body, consent);
         } catch (StreamException e) {
