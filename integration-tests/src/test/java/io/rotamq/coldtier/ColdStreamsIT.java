@@ -144,7 +144,7 @@ class ColdStreamsIT {
         Path backup = directory.resolve("backup");
         admin.backup(backup);
         assertReceives(consumer(), 0, 10);
-        eventually(() -> operator.streams("delete eu-orders"));
+        eventually(() -> operator.streams("delete eu-orders --discard"));
         // The tier's passes also delete what is due, so let some go by.
         operator.streams("create eu-later --topic later --partitions 1");
         for (int i = 1; i <= 2; i++) {

@@ -44,11 +44,11 @@ class StoppedReplicaIT {
         StoppedReplica.Position cut = StoppedReplica.copy(behind, raft, directory.resolve("cut"));
 
         assertThat(Backup.isFreshlyRestored(directory.resolve("all"))).isTrue();
-        assertThat(keys("all")).containsExactly("applied", "chunked", "last", "restored");
-        assertThat(keys("cut")).containsExactly("applied", "restored");
+        assertThat(keys("all")).containsExactly("applied", "chunked", "last");
+        assertThat(keys("cut")).containsExactly("applied");
         assertThat(whole.term()).isPositive();
         assertThat(cut.index()).isLessThan(whole.index());
-        assertThat(keys("behind")).containsExactly("applied", "restored");
+        assertThat(keys("behind")).containsExactly("applied");
     }
 
     private static void put(GroupWriter writer, String key, int bytes) {
