@@ -78,10 +78,9 @@ function rulesTable({ rules }) {
   );
 }
 
-/** @param {Api.Sharing} loaded @param {{ share: string, filter: string } | undefined} query @param {Page} page */
-function sharingForm(loaded, query, page) {
-  let saved = loaded;
-  const reset = actionButton({
+/** @param {{ share: string, filter: string } | undefined} query @param {Page} page */
+function resetButton(query, page) {
+  return actionButton({
     label: "Reset",
     destructive: true,
     question: () =>
@@ -92,6 +91,12 @@ function sharingForm(loaded, query, page) {
         .then(page.refresh)
         .then(() => "Settings reset."),
   });
+}
+
+/** @param {Api.Sharing} loaded @param {{ share: string, filter: string } | undefined} query @param {Page} page */
+function sharingForm(loaded, query, page) {
+  let saved = loaded;
+  const reset = resetButton(query, page);
   reset.hidden = !saved.overridden;
 
   /** @param {Record<string, string>} values */
