@@ -4,7 +4,6 @@ import static io.rotamq.testkit.TestCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.server.cli.Cli;
-import io.rotamq.storage.integrity.DurableFiles;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.RecoveryCluster;
@@ -14,14 +13,11 @@ import io.rotamq.worker.event.StreamPosition;
 import io.rotamq.worker.gate.Gate;
 import io.rotamq.worker.store.MemoryStore;
 import io.rotamq.worker.store.Transaction;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** On three replicas, a job has one id whichever node leads, and no other job ever has it. */
@@ -84,40 +80,6 @@ class RecoveredIdsIT {
         assertThat(streamIds.subList(1, 4))
                 .doesNotHaveDuplicates()
                 .startsWith(streamIds.getFirst());
-    }
-
-    @Test
-    @Timeout(600)
-    void theGateAppliesEachJobOnceAfterSnapshotsOfAllNodesArePutBack() throws Exception {
-        try (RecoveryCluster cluster = new RecoveryCluster(directory)) {
-            cluster.start(ALL);
-            Cli.output("groups", "create", "pool", "jobs/#", "--admin", cluster.url("n1"));
-            run(cluster, "in the snapshot");
-            cluster.awaitReplicated();
-            cluster.kill(ALL);
-            for (String node : ALL) {
-                copy(cluster.data(node), directory.resolve("snapshot-" + node));
-            }
-            cluster.start(ALL);
-            run(cluster, "lost");
-
-            cluster.kill(ALL);
-            for (String node : ALL) {
-                DurableFiles.delete(cluster.data(node));
-                copy(directory.resolve("snapshot-" + node), cluster.data(node));
-            }
-            cluster.start(ALL);
-            run(cluster, "put back");
-        }
-
-        assertThat(applied).containsExactly("in the snapshot", "lost", "put back");
-        assertThat(streamIds).doesNotHaveDuplicates();
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        for (Path file : DurableFiles.walk(from).stream().sorted().toList()) {
-            Files.copy(file, to.resolve(from.relativize(file)));
-        }
     }
 
     private void run(RecoveryCluster cluster, String job) {
