@@ -101,12 +101,6 @@ public final class StreamOptions {
         return START;
     }
 
-    /** The entries of a stream's groups. */
-    public static List<RawValue.Entry> subscriptions(RawValue.Entry stream)
-            throws ConfigurationException {
-        return Values.of(stream.assigned()).get(SUBSCRIPTIONS);
-    }
-
     /**
      * Reads a stream from a request, a tree of maps, lists and scalars, which overrides the options
      * in {@code base}.

@@ -93,10 +93,6 @@ public final class Meter {
         dispatched.setOpaque(i, dispatched.getPlain(i) + 1);
     }
 
-    public void drop(DropReason reason, long n) {
-        drop(reason, n, LogSubject.NODE, null);
-    }
-
     public void drop(DropReason reason, LogSubject subject) {
         drop(reason, 1, subject, null);
     }

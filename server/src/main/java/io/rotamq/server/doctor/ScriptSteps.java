@@ -16,7 +16,8 @@ final class ScriptSteps {
                             """
                             Add `--discard`, or `discard=true` to the query, where that may remove
                             messages. It is now also needed for dead letters and kept jobs, in
-                            `streams delete` and `update`, `groups delete` and `set`, and `apply`
+                            `streams delete`, `update` and `unsubscribe`, in `groups delete`, `set`,
+                            `reset` and `make-durable`, and in `apply`
                             """),
                     step(
                             "confirmations",
