@@ -47,12 +47,10 @@ public record SharingRoutes(GroupDirectory groups, GroupRoutes groupRoutes) impl
 
     /** Null for all groups. A group that is named with its filter need not exist yet. */
     private @Nullable GroupName scope(ApiRequest request) throws ApiException {
-        if (request.query().isEmpty()) {
-            return null;
+        if (request.query("filter").isPresent()) {
+            return GroupName.of(request);
         }
-        return request.query("filter").isPresent()
-                ? GroupName.of(request)
-                : groups.resolve(request);
+        return request.query("share").isPresent() ? groups.resolve(request) : null;
     }
 
     private Map<String, Object> show(@Nullable GroupName group, List<String> warnings) {
