@@ -1,133 +1,181 @@
 package io.rotamq.runner;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.SECONDS;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import io.rotamq.formats.address.Hosts;
 import io.rotamq.tools.client.BrokerAddress;
 import io.rotamq.tools.client.OptionValues;
-import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Future;
 
-/** Serves the runner's metrics in the Prometheus text format, and its health. */
+/**
+ * Serves the runner's metrics and health, on a thread of its own. A connection gets one answer, and
+ * nothing that a caller does is logged.
+ */
 final class MetricsServer implements AutoCloseable {
+    static final int MAX_CONNECTIONS = 128;
+
+    private static final int CONNECTION_SECONDS = 10;
+
     private final WorkStatus status;
-    private final HttpServer server;
+    private final boolean onLoopback;
+    private final EventLoopGroup thread;
+
+    /** The open connections with their callers, oldest first. Owned by the server's thread. */
+    private final Map<SocketChannel, InetAddress> connections = new LinkedHashMap<>();
 
     /** Throws IllegalArgumentException if it cannot listen there. */
     MetricsServer(String address, WorkStatus status) {
         this.status = status;
         String text = address.strip().replaceFirst("^:?(?=\\d+$)", "127.0.0.1:");
         OptionValues.require(text.matches(".+:\\d{1,5}"), "--metrics must be PORT or HOST:PORT");
+        InetSocketAddress local = resolve(text);
+        onLoopback = local.getAddress().isLoopbackAddress();
+        thread = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        ChannelFuture bound =
+                new ServerBootstrap()
+                        .group(thread)
+                        .channel(NioServerSocketChannel.class)
+                        .childHandler(
+                                new ChannelInitializer<SocketChannel>() {
+                                    @Override
+                                    protected void initChannel(SocketChannel channel) {
+                                        accept(channel);
+                                    }
+                                })
+                        .bind(local)
+                        .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            close();
+            throw cannotListen(text, bound.cause());
+        }
+    }
+
+    private static InetSocketAddress resolve(String text) {
         try {
             BrokerAddress parsed = BrokerAddress.parse(text, 0);
-            server = HttpServer.create(new InetSocketAddress(parsed.host(), parsed.port()), 0);
-        } catch (IOException | IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "--metrics: cannot listen on " + text + ": " + e.getMessage(), e);
+            return new InetSocketAddress(InetAddress.getByName(parsed.host()), parsed.port());
+        } catch (UnknownHostException | IllegalArgumentException e) {
+            throw cannotListen(text, e);
         }
-        server.setExecutor(Thread::startVirtualThread);
-        server.createContext("/", this::answer);
-        server.start();
+    }
+
+    private static IllegalArgumentException cannotListen(String address, Throwable cause) {
+        return new IllegalArgumentException(
+                "--metrics: cannot listen on " + address + ": " + cause.getMessage(), cause);
     }
 
     @Override
     public void close() {
-        server.stop(0);
+        thread.shutdownGracefully(0, 1, SECONDS).awaitUninterruptibly();
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void accept(SocketChannel channel) {
+        if (connections.size() == MAX_CONNECTIONS) {
+            makeRoom();
+        }
+        connections.put(channel, channel.remoteAddress().getAddress());
+        Future<?> limit =
+                channel.eventLoop().schedule(() -> channel.close(), CONNECTION_SECONDS, SECONDS);
+        channel.closeFuture()
+                .addListener(
+                        _ -> {
+                            limit.cancel(false);
+                            connections.remove(channel);
+                        });
+        // The codec's defaults allow 4 KiB for the request line, and 8 KiB for the headers.
+        channel.pipeline().addLast(new HttpServerCodec(), new Exchange());
+    }
+
+    /** Closes the oldest connection of the caller that has most, so that a probe always gets in. */
+    private void makeRoom() {
+        Map<InetAddress, Integer> counts = new HashMap<>();
+        connections.values().forEach(caller -> counts.merge(caller, 1, Integer::sum));
+        int most = Collections.max(counts.values());
+        SocketChannel oldest =
+                connections.entrySet().stream()
+                        .filter(each -> counts.getOrDefault(each.getValue(), 0) == most)
+                        .findFirst()
+                        .orElseThrow()
+                        .getKey();
+        connections.remove(oldest);
+        oldest.close();
+    }
+
+    private final class Exchange extends SimpleChannelInboundHandler<HttpRequest> {
+        private boolean answered;
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, HttpRequest request) {
+            if (!answered) {
+                answered = true;
+                context.writeAndFlush(answer(request)).addListener(ChannelFutureListener.CLOSE);
+            }
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+            context.close();
+        }
+    }
+
+    private HttpResponse answer(HttpRequest request) {
+        if (request.decoderResult().isFailure()) {
+            return response(400, "the request is too long, or is not HTTP\n");
+        }
+        // Any page in a local browser can reach loopback, under the name of its own site.
+        if (onLoopback && Hosts.isForeign(request.headers().get("Host", ""))) {
+            return response(403, "the Host is not this runner; use its IP address or localhost\n");
+        }
         String problem = status.problem();
-        String host = Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Host"), "");
-        try (exchange) {
-            // Any page in a local browser can reach loopback, under the name of its own site.
-            if (server.getAddress().getAddress().isLoopbackAddress() && Hosts.isForeign(host)) {
-                send(
-                        exchange,
-                        403,
-                        "the Host is not this runner; use its IP address or localhost\n");
-                return;
-            }
-            switch (exchange.getRequestURI().getPath()) {
-                case "/metrics" -> send(exchange, 200, metrics());
-                case "/health" ->
-                        send(
-                                exchange,
-                                problem == null ? 200 : 503,
-                                Objects.requireNonNullElse(problem, "ok") + "\n");
-                default -> send(exchange, 404, "try /metrics or /health\n");
-            }
-        }
+        return switch (new QueryStringDecoder(request.uri()).rawPath()) {
+            case "/metrics" -> response(200, WorkMetrics.text(status));
+            case "/health" ->
+                    response(
+                            problem == null ? 200 : 503,
+                            Objects.requireNonNullElse(problem, "ok") + "\n");
+            default -> response(404, "try /metrics or /health\n");
+        };
     }
 
-    private String metrics() {
-        return """
-        # HELP rotamq_work_jobs_total Jobs by how their run ended.
-        # TYPE rotamq_work_jobs_total counter
-        rotamq_work_jobs_total{outcome="done"} %s
-        rotamq_work_jobs_total{outcome="retry"} %s
-        rotamq_work_jobs_total{outcome="dead"} %s
-        rotamq_work_jobs_total{outcome="abandoned"} %s
-        rotamq_work_jobs_total{outcome="returned"} %s
-        # HELP rotamq_work_job_duration_seconds How long jobs ran.
-        # TYPE rotamq_work_job_duration_seconds summary
-        rotamq_work_job_duration_seconds_count %s
-        rotamq_work_job_duration_seconds_sum %s
-        """
-                        .formatted(
-                                status.done,
-                                status.retried,
-                                status.dead,
-                                status.abandoned,
-                                status.returned,
-                                status.runs,
-                                status.runNanos.get() / 1e9)
-                + metric("batches_total", "Batches that were started.", status.batches)
-                + metric("batch_jobs_total", "Jobs in those batches.", status.batchJobs)
-                + metric(
-                        "batch_splits_total", "Batches that failed and were halved.", status.splits)
-                + metric("job_timeouts_total", "Jobs stopped by --timeout.", status.timeouts)
-                + metric(
-                        "settlements_refused_total",
-                        "Settlements that the broker refused.",
-                        status.refusedSettlements)
-                + metric(
-                        "replies_failed_total",
-                        "Requests that did not get their job's output.",
-                        status.failedReplies)
-                + metric(
-                        "connections_lost_total",
-                        "Connections that ended unexpectedly.",
-                        status.connectionsLost)
-                + metric("jobs_running", "Jobs that are running.", status.running)
-                + metric("jobs_waiting", "Received jobs that are not running.", status.waiting)
-                + metric("connected", "1 while subscribed.", status.subscribed ? 1 : 0)
-                + metric(
-                        "explicit_settlement",
-                        "1 if the group settles explicitly.",
-                        status.explicit ? 1 : 0)
-                + metric(
-                        "paused",
-                        "1 while the output, endpoint or command is unavailable.",
-                        status.pauseCause == null ? 0 : 1);
-    }
-
-    private static String metric(String suffix, String help, Number value) {
-        String name = "rotamq_work_" + suffix;
-        String type = suffix.endsWith("_total") ? "counter" : "gauge";
-        return "# HELP %s %s\n# TYPE %s %s\n%s %s\n".formatted(name, help, name, type, name, value);
-    }
-
-    private static void send(HttpExchange exchange, int code, String text) throws IOException {
+    private static HttpResponse response(int code, String text) {
         byte[] body = text.getBytes(UTF_8);
-        boolean head = exchange.getRequestMethod().equals("HEAD");
-        exchange.getResponseHeaders()
-                .set("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
-        exchange.sendResponseHeaders(code, head ? -1 : body.length);
-        if (!head) {
-            exchange.getResponseBody().write(body);
-        }
+        HttpResponse response =
+                new DefaultFullHttpResponse(
+                        HttpVersion.HTTP_1_1,
+                        HttpResponseStatus.valueOf(code),
+                        Unpooled.wrappedBuffer(body));
+        response.headers()
+                .set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
+                .setInt("Content-Length", body.length)
+                .set("Connection", "close");
+        return response;
     }
 }
