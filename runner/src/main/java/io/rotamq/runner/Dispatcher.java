@@ -7,6 +7,7 @@ import io.rotamq.runner.handler.Job;
 import io.rotamq.runner.handler.JobDatabase;
 import io.rotamq.runner.handler.JobHandler;
 import io.rotamq.runner.handler.Outcome;
+import io.rotamq.worker.event.Printable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -237,7 +238,8 @@ final class Dispatcher {
                                         run,
                                         failure == null
                                                 ? outcome
-                                                : new Outcome.Retry(failure.toString(), null)),
+                                                : new Outcome.Retry(
+                                                        Printable.withCauses(failure), null)),
                         loop);
     }
 

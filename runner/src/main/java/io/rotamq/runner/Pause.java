@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.netty.channel.EventLoop;
 import io.rotamq.runner.handler.JobHandler;
+import io.rotamq.worker.event.Printable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -122,7 +123,7 @@ final class Pause {
                                     instanceof IllegalArgumentException wrong) {
                                 onMisconfigured.accept(String.valueOf(wrong.getMessage()));
                             } else {
-                                probed(failure.toString());
+                                probed(Printable.withCauses(failure));
                             }
                         },
                         loop);
