@@ -11,6 +11,7 @@ import io.rotamq.testkit.process.Commands;
 import io.rotamq.testkit.process.FreePort;
 import io.rotamq.workers.trial.TrialBrokers;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -80,6 +81,45 @@ class HttpAnswersIT {
             answer.set(200);
 
             work.awaitLog("1 done, 0 retried, 0 dead");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    http  | 404 | <html>no</html> | does not know the URL: HTTP 404; check the path
+                    http  | 405 | only GET | takes no POST at the URL: HTTP 405 only GET; let that
+                    http  | 400 | The plain HTTP request was sent to HTTPS port | write https:// in
+                    https | 400 | Bad Request | it answers without TLS; write http:// in --http
+                    """)
+    void aWrongUrlPausesTheRunnerWithItsCauseAndRemedy(
+            String scheme, int status, String body, String advice) throws IOException {
+        byte[] answer = "HTTP/1.0 %d No\r\n\r\n%s".formatted(status, body).getBytes(UTF_8);
+        try (ServerSocket server = new ServerSocket(0, 2, InetAddress.getLoopbackAddress());
+                var work =
+                        pool.work("--http=" + scheme + "://127.0.0.1:" + server.getLocalPort())) {
+            Thread.startVirtualThread(() -> answerAlways(server, answer));
+            pool.publish(List.of("job"));
+
+            work.awaitLog(advice);
+            assertThat(work.requestStop().exitStatus()).isZero();
+            assertThat(work.log()).contains("paused: ", "0 retried, 0 dead");
+        }
+    }
+
+    private static void answerAlways(ServerSocket server, byte[] answer) {
+        while (!server.isClosed()) {
+            try (Socket socket = server.accept()) {
+                if (socket.getInputStream().read() >= 0) {
+                    socket.getOutputStream().write(answer);
+                    socket.shutdownOutput();
+                    socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+                }
+            } catch (IOException gone) {
+                // The runner has hung up, or the test is over.
+            }
         }
     }
 

@@ -4,7 +4,9 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpHeadersFactory;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.rotamq.tools.client.BrokerAddress;
 import io.rotamq.tools.client.ClientTls;
 import io.rotamq.tools.client.Connection;
@@ -13,11 +15,13 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -33,6 +37,8 @@ public final class HttpHandler implements JobHandler {
 
     /** Firewalls forget idle connections silently, and a request on one would hang. */
     private static final Duration MAX_IDLE_TIME = Duration.ofSeconds(30);
+
+    private static final String USE_PLAIN = "write http:// in --http, or give its port for https";
 
     /** Another connection may reach the right server. */
     private static final int MISDIRECTED = 421;
@@ -273,12 +279,16 @@ public final class HttpHandler implements JobHandler {
     }
 
     private String unreachable(IOException failure) {
-        return "cannot connect to "
-                + authority
-                + ": "
-                + (failure instanceof UnknownHostException
-                        ? "unknown host"
-                        : Connection.describe(failure));
+        String cause =
+                switch (Objects.requireNonNullElse(failure.getCause(), failure)) {
+                    case UnknownHostException _ -> "unknown host";
+                    case NotSslRecordException _ -> "it answers without TLS; " + USE_PLAIN;
+                    // A plain server waits for the end of a request line, or hangs up.
+                    case SslHandshakeTimeoutException _, ClosedChannelException _ ->
+                            "it does not answer the TLS handshake; if it has no TLS, " + USE_PLAIN;
+                    default -> Connection.describe(failure);
+                };
+        return "cannot connect to " + authority + ": " + cause;
     }
 
     /** A proxy or a container's published port accepts connections while the endpoint is down. */

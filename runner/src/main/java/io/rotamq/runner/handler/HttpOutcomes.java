@@ -4,11 +4,33 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
+import java.util.regex.Pattern;
 
 /** What the status of an endpoint's answer says about the job (RFC 9110 §15). */
 final class HttpOutcomes {
     /** So much of a body is quoted as the cause of a failure. */
     static final int QUOTED_BYTES = 200;
+
+    /** For the statuses that either the job or the set-up can cause, if it is the set-up. */
+    private static final Map<Integer, String> ADVICE =
+            Map.of(
+                    404,
+                    "the endpoint does not know the URL: %s; check the path in --http",
+                    405,
+                    "the endpoint takes no POST at the URL: %s; let that route take POST, or"
+                            + " correct the path in --http",
+                    414,
+                    "the endpoint finds the URL too long: %s; shorten the one in --http",
+                    426,
+                    "the endpoint demands another protocol: %s; the runner speaks HTTP/1.1, with"
+                            + " TLS if --http begins with https://",
+                    431,
+                    "the endpoint finds the headers too large: %s; lower --max-header-size");
+
+    /** Many servers have only their page to say so, and a 400 would make every job dead. */
+    private static final Pattern PLAIN_ON_TLS_PORT =
+            Pattern.compile("plain HTTP|HTTP request to an HTTPS");
 
     private HttpOutcomes() {}
 
@@ -36,9 +58,17 @@ final class HttpOutcomes {
         if (job.metadata().containsKey(JsonLines.BATCH_SIZE) && (status == 429 || status == 503)) {
             return new Outcome.Busy(cause, delay); // halving would only send more requests
         }
+        if (status == 400 && PLAIN_ON_TLS_PORT.matcher(body).find()) {
+            return Outcome.Ambiguous.likelyHandlersFault(
+                    "the endpoint expects TLS: HTTP 400; write https:// in --http");
+        }
+        String advice = ADVICE.get(status);
+        if (advice != null) {
+            // The start of an error page is only markup.
+            String shown = body.stripLeading().startsWith("<") ? "HTTP " + status : cause;
+            return new Outcome.Ambiguous(advice.formatted(shown), new Outcome.Dead(cause), false);
+        }
         return switch (status) {
-            case 404, 405, 414, 426, 431 ->
-                    new Outcome.Ambiguous(cause, new Outcome.Dead(cause), false);
             case 421, 425, 429, 502, 503, 504 -> Outcome.Ambiguous.likelyJobsFault(cause, delay);
             case 408 -> new Outcome.Retry(cause, delay);
             case 413 ->
