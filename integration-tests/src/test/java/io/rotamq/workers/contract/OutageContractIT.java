@@ -33,12 +33,12 @@ class OutageContractIT {
     /** Each then runs the job {@code hold}, behind which {@code done} waits. */
     private void startWorkers(Admin admin, List<Integer> ports, String... options)
             throws IOException {
-        for (WorkerKind kind : WorkerKind.values()) {
+        for (WorkerKind kind : WorkerKind.selected()) {
             ContractGroup group = new ContractGroup(admin, directory, ports);
             groups.put(kind, group);
             group.publish("a", "hold", "done");
         }
-        for (WorkerKind kind : WorkerKind.values()) {
+        for (WorkerKind kind : WorkerKind.selected()) {
             workers.put(kind, groups.get(kind).start(kind, options));
         }
         workers.values().forEach(each -> each.await("start hold 1"));
@@ -100,13 +100,13 @@ class OutageContractIT {
             ClusterNode other = cluster.node("n0");
             startWorkers(other.admin(), List.of(drained.port(), other.port()));
 
-            groups.get(WorkerKind.RUNNER)
+            groups.get(WorkerKind.selected().getFirst())
                     .run("cluster", "drain", drained.name, "--delay=0s", "--no-wait");
             for (ContractWorker worker : workers.values()) {
                 worker.release("hold");
             }
 
-            for (WorkerKind kind : WorkerKind.values()) {
+            for (WorkerKind kind : WorkerKind.selected()) {
                 ContractWorker worker = workers.get(kind);
                 worker.awaitLog("at 127.0.0.1:" + other.port() + " as");
                 groups.get(kind).publish("a", "done-last");

@@ -1,11 +1,14 @@
 package io.rotamq.workers.contract;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.rotamq.server.cli.Main;
 import io.rotamq.testkit.process.BrokerLauncher;
 import io.rotamq.testkit.process.Commands;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The workers under contract. Each notes its jobs in the file {@code events}, and does what the
@@ -53,8 +56,17 @@ enum WorkerKind {
         return List.of(PYTHON, NODE);
     }
 
+    /** All, unless the property {@code workers} names some, as in {@code -Dworkers=NODE}. */
+    static List<WorkerKind> selected() {
+        String names = System.getProperty("workers");
+        return names == null
+                ? List.of(values())
+                : Stream.of(names.split(",")).map(WorkerKind::valueOf).toList();
+    }
+
     /** Options are {@code name=value} as the runner names them, with times in whole seconds. */
     ProcessBuilder command(Path directory, String group, List<String> options) throws IOException {
+        assumeTrue(selected().contains(this));
         return switch (this) {
             case RUNNER -> runner(group, options);
             case PYTHON, PYTHON_ASYNC ->
