@@ -60,13 +60,13 @@ final class DeposedLeaderGuard {
 
     /** Returns whether the member hangs as the leader, and has no successor yet. */
     private boolean check(long id) {
-        if (others.get().isEmpty() || serves(own) || !mayLead(id)) {
+        if (others.get().isEmpty() || serves(own) || !mayLead()) {
             return false;
         }
         if (others.get().stream().noneMatch(other -> followsAnother(other, id))) {
             return true;
         }
-        if (mayLead(id)) {
+        if (mayLead()) {
             LOG.warn(
                     "etcd hangs as the leader, and the other members have elected a new one:"
                             + " killing it, because it would revoke the leases of all nodes");
@@ -84,10 +84,9 @@ final class DeposedLeaderGuard {
         }
     }
 
-    private boolean mayLead(long id) {
+    private boolean mayLead() {
         try {
-            own.moveLeader(id);
-            return true;
+            return own.leads();
         } catch (IOException e) {
             return Connections.isTimeout(e);
         }

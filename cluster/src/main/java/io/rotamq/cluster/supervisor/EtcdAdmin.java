@@ -18,6 +18,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.rotamq.formats.address.Peer;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,6 +28,10 @@ import java.util.List;
 record EtcdAdmin(Connections connections, Peer member) {
     private static final Duration CHANGE = Duration.ofSeconds(10);
     private static final Duration CHORE = Duration.ofMinutes(2);
+    private static final long NO_MEMBER = 0;
+
+    /** etcd's API tells its errors apart by their descriptions. */
+    private static final String NO_SUCH_SUCCESSOR = "etcdserver: bad leader transferee";
 
     /** A member's name is empty in etcd until it has started. */
     record Member(long id, String name, String url, boolean learner) {
@@ -97,9 +102,23 @@ record EtcdAdmin(Connections connections, Peer member) {
     }
 
     /**
-     * Fails unless this member leads. Returns when it knows that the other does. A move to itself
-     * only asks whether it leads, and unlike its status does not wait for its disk.
+     * Whether this member takes itself for the leader. Its status would wait for its disk. A move
+     * of the leadership to nobody does not, and is always refused, for one of two reasons.
      */
+    boolean leads() throws IOException {
+        try {
+            moveLeader(NO_MEMBER);
+            return true;
+        } catch (IOException e) {
+            Status refusal = Status.fromThrowable(e);
+            if (refusal.getCode() != Status.Code.FAILED_PRECONDITION) {
+                throw e;
+            }
+            return NO_SUCH_SUCCESSOR.equals(refusal.getDescription());
+        }
+    }
+
+    /** Fails unless this member leads. Returns when it knows that the other does. */
     void moveLeader(long id) throws IOException {
         call(
                 MaintenanceGrpc.getMoveLeaderMethod(),

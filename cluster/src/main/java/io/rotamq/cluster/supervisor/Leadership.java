@@ -138,13 +138,11 @@ final class Leadership {
 
     /** Asks the member, and blocks. */
     boolean leads() {
-        MemberReport latest = report.get();
-        if (latest.id() == 0) {
+        if (report.get().id() == 0) {
             return false;
         }
         try {
-            own.moveLeader(latest.id());
-            return true;
+            return own.leads();
         } catch (IOException e) {
             return false;
         }

@@ -1,6 +1,7 @@
 package io.rotamq.cluster.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.util.List;
@@ -8,6 +9,22 @@ import org.junit.jupiter.api.Test;
 
 /** Which member leads the peers' etcd. */
 class EtcdLeadershipIT extends SupervisedPeers {
+    @Test
+    void aMemberSaysWhetherItLeadsAndStartsNoTransfer() throws IOException {
+        startThreeWithAKey();
+        String leader = awaitLeader();
+
+        try (Connections connections = new Connections(settings("client"))) {
+            EtcdAdmin admin = new EtcdAdmin(connections, peers.get(leader));
+            // The request that leads() sends, which the leader must refuse as well.
+            assertThatThrownBy(() -> admin.moveLeader(0)).hasMessageContaining("bad leader");
+            for (String name : peers.keySet()) {
+                assertThat(new EtcdAdmin(connections, peers.get(name)).leads())
+                        .isEqualTo(name.equals(leader));
+            }
+        }
+    }
+
     @Test
     void theLeadershipAvoidsDemotedMembersUnlessAllAre() throws IOException {
         startThreeWithAKey();
