@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An installed etcd of a supported version.
+ * An installed etcd of a version that RotaMQ can run.
  *
  * @param minor the 4 of 3.4.23
  */
@@ -55,6 +55,11 @@ public record EtcdProgram(Path path, String version, int minor) {
             throw new IOException(path + " is version " + version.group(1) + ADVICE);
         }
         return new EtcdProgram(path, version.group(1), minor);
+    }
+
+    /** The etcd project has ended its support of 3.4. */
+    public boolean isMaintained() {
+        return minor > OLDEST;
     }
 
     static Optional<Path> onPath(String name) {

@@ -44,7 +44,15 @@ public final class ProgramChecks {
     private static Finding etcd(@Nullable Path configured) {
         try {
             EtcdProgram etcd = EtcdProgram.find(configured);
-            return Finding.ok("versions", etcd.path() + " is version " + etcd.version());
+            String found = etcd.path() + " is version " + etcd.version();
+            return etcd.isMaintained()
+                    ? Finding.ok("versions", found)
+                    : Finding.warning(
+                            "versions",
+                            found
+                                    + ", which gets no more fixes and lacks some for leases and"
+                                    + " reads",
+                            "install etcd 3.5, as in Debian 13, on one peer after the other");
         } catch (IOException e) {
             String[] sentences = FileErrors.describe(e).split("\\. ", 2);
             return Finding.error(

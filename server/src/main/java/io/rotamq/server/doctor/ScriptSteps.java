@@ -102,7 +102,16 @@ final class ScriptSteps {
                     step(
                             "waiting-field",
                             "Read a group's `waiting.dropping-oldest` from the API",
-                            "Read `waiting.slow-limit-reached`"));
+                            "Read `waiting.slow-limit-reached`"),
+                    step(
+                                    "image-etcd",
+                                    "Run a cluster from the image",
+                                    """
+                                    Nothing, unless you may want to go back. The image now has
+                                    Debian 13 and etcd 3.5, and once all nodes have run that, going
+                                    back needs [a new etcd](#upgrading-etcd)
+                                    """)
+                            .onlyIf(node -> node.settings().hasAny("cluster.peers")));
 
     private ScriptSteps() {}
 

@@ -26,6 +26,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each fault of a folder or a machine is found, with its fix. */
 class FindingsIT {
@@ -108,6 +110,20 @@ class FindingsIT {
                     .containsPattern("ERROR +settings .*tokens.*\n +Fix: ");
             assertThat(result.status()).isOne();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3.4.23, WARNING +versions .*3.4.23.*\\n +Fix: install etcd 3.5",
+        "3.5.16, ok +versions"
+    })
+    void namesAnEtcdThatGetsNoMoreFixes(String version, String finding) throws IOException {
+        Path etcd =
+                Files.writeString(
+                        folder.resolve("etcd"), "#!/bin/sh\necho etcd Version: " + version);
+        assertThat(etcd.toFile().setExecutable(true)).isTrue();
+
+        assertThat(doctor("cluster.etcd.program=" + etcd).out()).containsPattern(finding);
     }
 
     @Test
