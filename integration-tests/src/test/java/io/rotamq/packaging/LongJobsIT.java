@@ -24,17 +24,11 @@ class LongJobsIT {
     private static final Duration LONGEST_DRAIN = Duration.ofHours(24);
 
     @TempDir private static Path directory;
-    private static String helm;
+    private static Chart chart;
 
     @BeforeAll
     static void findHelm() throws Exception {
-        // The installer's cache is in the home directory, which a Shell does not pass on.
-        Process installer =
-                new ProcessBuilder(Shell.SOURCES + "/scripts/install/kubernetes-tools", "helm")
-                        .redirectError(ProcessBuilder.Redirect.INHERIT)
-                        .start();
-        helm = installer.inputReader().readLine() + "/helm";
-        assertThat(installer.waitFor()).as("needs Helm").isZero();
+        chart = Chart.in(directory);
     }
 
     @ParameterizedTest
@@ -54,7 +48,7 @@ class LongJobsIT {
                     """)
     void aWorkersPodMayTakeItsDrainTimeoutToStop(String arguments, String drain) throws Exception {
         String workers =
-                render(
+                chart.render(
                         "workers",
                         "workers: {enabled: true, group: $share/a/b, loginSecret: login, args: ['%s']}"
                                 .formatted(arguments.replace(", ", "', '")));
@@ -66,7 +60,7 @@ class LongJobsIT {
 
     @Test
     void aRolloutWaitsForEachNodeToCatchUpAndToStop() throws Exception {
-        String nodes = render("nodes", "{}");
+        String nodes = chart.render("nodes", "{}");
 
         assertThat(nodes)
                 .containsPattern("readinessProbe:\\s+httpGet: \\{path: /health/caught-up,");
@@ -85,7 +79,7 @@ class LongJobsIT {
                     """)
     void aNodeIsDrainedWithinADeadlineAndThenHasItsTimeToStop(
             String values, int deadline, String part) throws Exception {
-        String nodes = render("nodes", values);
+        String nodes = chart.render("nodes", values);
 
         assertThat(nodes)
                 .contains("preStop:", "timeout " + deadline + " rotamq cluster drain", part);
@@ -96,13 +90,13 @@ class LongJobsIT {
     @ParameterizedTest
     @ValueSource(strings = {"nodes: 1", "drain: {deadlineSeconds: 0}"})
     void aSingleNodeIsNotDrainedNorOneWhoseDrainIsOff(String values) throws Exception {
-        assertThat(render("nodes", values)).doesNotContain("preStop", "mq-token");
+        assertThat(chart.render("nodes", values)).doesNotContain("preStop", "mq-token");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"drain: {delay: 10}", "drain: {jobTimeout: '600'}"})
     void aTimeWithoutAUnitIsRefusedBeforeItCanFailADrain(String values) {
-        assertThatThrownBy(() -> render("nodes", values)).hasMessageContaining("schema");
+        assertThatThrownBy(() -> chart.render("nodes", values)).hasMessageContaining("schema");
     }
 
     @Test
@@ -122,17 +116,6 @@ class LongJobsIT {
         String service = text.substring(text.indexOf("[Service]"), text.indexOf("[Install]"));
 
         assertThat(service.lines()).contains("OOMPolicy=continue", "KillMode=mixed");
-    }
-
-    private static String render(String template, String values) throws Exception {
-        Files.writeString(directory.resolve("values.yaml"), values);
-        Shell rendered =
-                Shell.run(
-                        directory,
-                        "HOME=$PWD '%s' template mq '%s/deploy/helm' -f values.yaml -s templates/%s.yaml"
-                                .formatted(helm, Shell.SOURCES, template));
-        assertThat(rendered.status()).as(rendered.output()).isZero();
-        return rendered.output();
     }
 
     private static String source(String file) throws IOException {
