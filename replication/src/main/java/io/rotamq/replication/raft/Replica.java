@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -289,7 +290,9 @@ public final class Replica {
                         moved ->
                                 moved || !isLeader()
                                         ? CompletableFuture.completedFuture(moved)
-                                        : resumeAfterFailedTransfer());
+                                        : resumeAfterFailedTransfer())
+                // A transfer, a write and a resignation; the write has no time limit in Ratis.
+                .completeOnTimeout(false, 3 * TRANSFER_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /**

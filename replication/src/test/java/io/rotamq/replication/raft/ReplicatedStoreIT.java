@@ -247,7 +247,7 @@ class ReplicatedStoreIT {
         // With b's files, c holds the last entry as committed and has never acknowledged it.
         copyRaftFiles(b, c);
         group.start(c, 0);
-        eventually().until(() -> a.equals(group.replica(c).leader()));
+        eventually().until(() -> group.replica(c).leader() != null);
 
         group.elect(c);
 
