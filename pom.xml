@@ -52,8 +52,12 @@
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- A test that hangs fails; the fork ends even if that does not help. -->
     <test.timeout>300</test.timeout>
-    <test.fork-timeout>3000</test.fork-timeout>
-    <test.junit-parameters>junit.jupiter.execution.timeout.testable.method.default = ${test.timeout} s</test.junit-parameters>
+    <test.fork-timeout>1800</test.fork-timeout>
+    <test.junit-parameters>
+      junit.jupiter.execution.timeout.testable.method.default = ${test.timeout} s
+      junit.jupiter.execution.timeout.lifecycle.method.default = 900 s
+      junit.jupiter.execution.timeout.threaddump.enabled = true
+    </test.junit-parameters>
     <!-- A module with many tests has two. They take one class at a time each; a single fork starts all concurrent classes together. -->
     <test.forks>1</test.forks>
     <forkCount>${test.forks}</forkCount>
@@ -76,6 +80,7 @@
     <corretto-crypto.version>2.5.0</corretto-crypto.version>
     <failsafe.version>3.3.2</failsafe.version>
     <grpc.version>1.85.1</grpc.version>
+    <guava.version>33.7.2-android</guava.version>
     <httpclient.version>5.6.5</httpclient.version>
     <jackson.version>3.3.0</jackson.version>
     <jetcd.version>0.8.7</jetcd.version>
@@ -83,6 +88,7 @@
     <jctools.version>4.0.7</jctools.version>
     <jspecify.version>1.0.1</jspecify.version>
     <logback.version>1.6.8</logback.version>
+    <lz4.version>1.11.4</lz4.version>
     <micrometer.version>1.18.0</micrometer.version>
     <kafka.version>4.4.0</kafka.version>
     <mustache.version>0.9.14</mustache.version>
@@ -93,6 +99,7 @@
     <rocksdb.version>10.10.1.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <snappy.version>1.1.10.9</snappy.version>
     <sqlite-jdbc.version>3.54.1.0</sqlite-jdbc.version>
     <uplot.version>1.6.30</uplot.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -336,6 +343,22 @@
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-clients</artifactId>
         <version>${kafka.version}</version>
+      </dependency>
+      <!-- Kafka's client and gRPC would bring versions of these three that have security advisories. -->
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial.snappy</groupId>
+        <artifactId>snappy-java</artifactId>
+        <version>${snappy.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>${guava.version}</version>
       </dependency>
       <dependency>
         <groupId>org.postgresql</groupId>
