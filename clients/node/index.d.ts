@@ -1,5 +1,7 @@
 /** One attempt at a job. A job can run twice, so let its effect depend on `id`. */
-export interface Job {
+export class Job {
+  /** For a test of a handler. Bytes and strings are the payload as they are, and any other value as JSON. */
+  constructor(payload?: unknown, fields?: JobFields);
   /** The same in every attempt, and after a redrive. */
   readonly id: string;
   readonly key: string;
@@ -15,9 +17,12 @@ export interface Job {
   readonly properties: Readonly<Record<string, string | undefined>>;
   /** Aborted when the handler should stop. What it returns after that does not count. */
   readonly signal: AbortSignal;
-  /** The payload, parsed. */
+  /** The payload, parsed. It must be UTF-8, and may start with a byte order mark. */
   json<T = any>(): T;
 }
+
+/** By default a job has a random id, is in its first attempt, and was stored just now. */
+export type JobFields = Partial<Omit<Job, "payload" | "json">>;
 
 /** The job is done when this returns, and has failed when it throws. What it returns answers a Response Topic. */
 export type Handler = (job: Job) => unknown;

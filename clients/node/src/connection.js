@@ -1,7 +1,7 @@
 // One MQTT connection. MQTT.js neither reconnects nor resends here: a result counts only where its job came from.
-import { Socket } from "node:net";
-import mqtt from "mqtt";
-import { Lost, Refused, TakenOver } from "./errors.js";
+const { Socket } = require("node:net");
+const mqtt = require("mqtt");
+const { Lost, Refused, TakenOver } = require("./errors.js");
 
 /** @import { IPublishPacket, IClientPublishOptions, MqttClient } from "mqtt" */
 /** @import { Address, Settings } from "./settings.js" */
@@ -12,6 +12,7 @@ import { Lost, Refused, TakenOver } from "./errors.js";
 const TEMPORARY = new Set([0x80, 0x88, 0x89, 0x97, 0x9c, 0x9d, 0x9f]);
 /** Its name says nothing. */
 const OTHER_ERROR = 0x83;
+const MALFORMED_PACKET = 0x81;
 const TAKEN_OVER = 0x8e;
 const TLS_ERROR = /^(ERR_SSL|ERR_TLS_CERT|EPROTO$|CERT_|UNABLE_TO_|.*SELF_SIGNED|INVALID_(CA|PURPOSE))/;
 
@@ -24,12 +25,12 @@ function answerOf(code, { reasonString, userProperties = {} } = {}) {
 }
 
 /** @param {Answer} answer */
-export function refusalOf(answer, advice = "") {
+function refusalOf(answer, advice = "") {
   return new (TEMPORARY.has(answer.code) ? Lost : Refused)(answer.reason + advice);
 }
 
 /** Its promises are rejected with a Lost once it has ended. */
-export class Connection {
+class Connection {
   /** @type {Lost | undefined} */
   end;
   maxPacketSize = 268_435_455;
@@ -115,6 +116,13 @@ export class Connection {
     this.#sendQueued();
   }
 
+  /** What is published until the returned function is called leaves in one write. */
+  batch() {
+    const stream = this.#client?.stream;
+    stream?.cork();
+    return () => stream?.uncork();
+  }
+
   check() {
     if (this.end) throw this.end;
   }
@@ -135,15 +143,15 @@ export class Connection {
   }
 
   /** @param {Address} address @param {UserProperties} userProperties */
-  #dial({ host, port, tls }, userProperties) {
+  #dial({ host, port }, userProperties) {
     const settings = this.#settings;
     try {
       return mqtt.connect({
-        protocol: tls ? "mqtts" : "mqtt",
+        protocol: settings.tls ? "mqtts" : "mqtt",
         host,
         port,
         ...settings.login(),
-        ...(tls && settings.tlsFiles()),
+        ...(settings.tls && settings.tlsFiles()),
         protocolVersion: 5,
         clientId: settings.clientId,
         keepalive: Math.round(settings.keepAlive / 1000),
@@ -174,8 +182,7 @@ export class Connection {
   /** @param {Error & { code?: unknown }} error */
   #failure(error) {
     if (TLS_ERROR.test(String(error.code))) return new Refused(`TLS failed: ${error.message}`);
-    if (/^(Malformed|Invalid|Not supported)/.test(error.message))
-      return new Refused(`the answer is not valid MQTT: ${error.message}`);
+    if (error.code === MALFORMED_PACKET) return new Refused(`the answer is not valid MQTT: ${error.message}`);
     return new Lost(error.message || String(error.code));
   }
 
@@ -198,3 +205,5 @@ export class Connection {
     }
   }
 }
+
+module.exports = { refusalOf, Connection };

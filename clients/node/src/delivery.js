@@ -1,5 +1,6 @@
-// A job as its handler sees it, and its state in the worker.
-import { printable } from "./text.js";
+// A job's state in the worker.
+const { Job } = require("./job.js");
+const { printable } = require("./text.js");
 
 /** @import { IPublishPacket } from "mqtt" */
 /** @import { UserProperties } from "./connection.js" */
@@ -29,36 +30,22 @@ function publishersOf(all) {
   return properties;
 }
 
-/** @typedef {import("../index.js").Job} PublicJob */
-/** @implements {PublicJob} */
-class Job {
-  #controller;
-
-  /** @param {IPublishPacket} packet @param {UserProperties} all @param {AbortController} controller */
-  constructor(packet, all, controller) {
-    this.id = last(all["job-id"]);
-    this.key = last(all.key) ?? "";
-    this.topic = packet.topic;
-    this.payload = /** @type {Buffer} */ (packet.payload);
-    this.attempt = Number(last(all.attempt));
-    this.time = new Date(last(all.time));
-    this.publisher = last(all.publisher) ?? "";
-    this.properties = publishersOf(all);
-    this.#controller = controller;
-  }
-
-  /** A getter, because Node.js creates a signal only at its first use, which is costly. */
-  get signal() {
-    return this.#controller.signal;
-  }
-
-  json() {
-    return JSON.parse(this.payload.toString());
-  }
+/** @param {IPublishPacket} packet @param {UserProperties} all @param {AbortController} controller */
+function jobOf(packet, all, controller) {
+  const fields = {
+    id: last(all["job-id"]),
+    key: last(all.key),
+    topic: packet.topic,
+    attempt: Number(last(all.attempt)),
+    time: new Date(last(all.time)),
+    publisher: last(all.publisher),
+    properties: publishersOf(all),
+  };
+  return new Job(packet.payload, fields, controller);
 }
 
 /** A job on the connection that it came by. */
-export class Delivery {
+class Delivery {
   controller = new AbortController();
   deadline = Infinity;
   started = false;
@@ -70,7 +57,7 @@ export class Delivery {
   /** @param {IPublishPacket} packet @param {boolean} ordered @param {(delivery: Delivery, outcome: Outcome) => void} ended */
   constructor(packet, ordered, ended) {
     const all = packet.properties?.userProperties ?? {};
-    this.job = new Job(packet, all, this.controller);
+    this.job = jobOf(packet, all, this.controller);
     /** Deliveries with the same one run one after another. */
     this.queue = ordered ? this.job.key : this.job.id;
     this.ended = ended;
@@ -87,3 +74,5 @@ export class Delivery {
     return `${printable(this.job.topic)} (job ${this.job.id})`;
   }
 }
+
+module.exports = { Delivery };

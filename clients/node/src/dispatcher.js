@@ -1,13 +1,17 @@
 // Runs jobs side by side, and those of one key in order.
-import { types } from "node:util";
-import { Dead, Retry } from "./errors.js";
+const { AsyncResource } = require("node:async_hooks");
+const { nextTick } = require("node:process");
+const { types } = require("node:util");
+const { Dead, Retry, isError } = require("./errors.js");
 
 /** @import { Handler } from "../index.js" */
 /** @import { Delivery, Outcome } from "./delivery.js" */
 /** @import { Settings } from "./settings.js" */
 
 /** The milliseconds in which a job that was told to stop is expected to do so. */
-export const STOP_GRACE = 5000;
+const STOP_GRACE = 5000;
+/** For so long, jobs start without a turn of the event loop between them. */
+const TURN_MILLIS = 2;
 
 /**
  * Some values show that a handler has not done its job, although it has returned.
@@ -17,26 +21,37 @@ function outcomeOf(value) {
   if (types.isGeneratorObject(value)) {
     return { failed: true, value: new TypeError("the handler has returned a generator, which nobody runs") };
   }
-  return { failed: value instanceof Error, value };
+  return { failed: isError(value), value };
 }
 
 /** It outlives connections, so that a job that is still running keeps its key from its own repeat. */
-export class Dispatcher {
+class Dispatcher {
   /** @type {Set<Delivery>} */
   running = new Set();
-  stopping = false;
   #settings;
   #handler;
+  #batch;
+  #stopped = false;
+  #scheduled = false;
   /** @type {Map<string, Delivery[]>} */
   #queues = new Map();
   /** The heads of the queues that have no running job. @type {Set<Delivery>} */
   #ready = new Set();
   #totals = { done: 0, retried: 0, dead: 0, abandoned: 0 };
 
-  /** @param {Settings} settings @param {Handler} handler */
-  constructor(settings, handler) {
+  /** @param {Settings} settings @param {Handler} handler @param {() => (() => void) | undefined} batch of a connection */
+  constructor(settings, handler, batch) {
     this.#settings = settings;
     this.#handler = handler;
+    this.#batch = batch;
+  }
+
+  get stopping() {
+    return this.#stopped || this.#settings.signal?.aborted === true;
+  }
+
+  stop() {
+    this.#stopped = true;
   }
 
   /** @param {Delivery} delivery */
@@ -45,7 +60,7 @@ export class Dispatcher {
     if (queue) return void queue.push(delivery);
     this.#queues.set(delivery.queue, [delivery]);
     this.#ready.add(delivery);
-    this.#startJobs();
+    this.#schedule();
   }
 
   /**
@@ -58,7 +73,7 @@ export class Dispatcher {
       if (this.running.has(delivery)) this.#cancel(delivery, new DOMException(why, "AbortError"));
       else this.#remove(delivery);
     }
-    queueMicrotask(() => this.#startJobs());
+    this.#schedule();
   }
 
   checkDeadlines() {
@@ -104,12 +119,30 @@ export class Dispatcher {
     else if (index === 0) this.#ready.add(queue[0]);
   }
 
-  #startJobs() {
-    for (const delivery of this.#ready) {
-      if (this.stopping || this.running.size >= this.#settings.concurrency) return;
+  #canStart() {
+    return this.#ready.size > 0 && this.running.size < this.#settings.concurrency && !this.stopping;
+  }
+
+  #schedule() {
+    if (this.#scheduled || !this.#canStart()) return;
+    this.#scheduled = true;
+    setImmediate(() => this.#startJobs());
+  }
+
+  /** After a job that has blocked the event loop, its result leaves and timers fire before the next one starts. */
+  async #startJobs() {
+    const flush = this.#batch();
+    const until = performance.now() + TURN_MILLIS;
+    await undefined; // only from a microtask does the next tick come after all others
+    while (this.#canStart() && performance.now() < until) {
+      const [delivery] = this.#ready;
       this.#ready.delete(delivery);
       this.#run(delivery);
+      await new Promise(nextTick);
     }
+    flush?.();
+    this.#scheduled = false;
+    this.#schedule();
   }
 
   /** @param {Delivery} delivery */
@@ -120,8 +153,10 @@ export class Dispatcher {
     /** @type {Outcome} */
     let outcome;
     try {
-      await undefined; // a handler that throws at once must not end its job inside the loop that started it
-      outcome = outcomeOf(await this.#handler(delivery.job));
+      // A scope of its own keeps what a job puts into an AsyncLocalStorage from the next job.
+      outcome = outcomeOf(
+        await new AsyncResource("rotamq.Job").runInAsyncScope(this.#handler, undefined, delivery.job),
+      );
     } catch (error) {
       outcome = { failed: true, value: error };
     }
@@ -132,6 +167,8 @@ export class Dispatcher {
     const result = !outcome.failed ? "done" : outcome.value instanceof Dead ? "dead" : "retried";
     this.#totals[delivery.released ? "abandoned" : result]++;
     if (!delivery.released) delivery.ended(delivery, outcome);
-    this.#startJobs();
+    this.#schedule();
   }
 }
+
+module.exports = { STOP_GRACE, Dispatcher };

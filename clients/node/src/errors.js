@@ -1,7 +1,14 @@
 // What a handler may throw, what the worker throws, and how a connection ends.
+const { types } = require("node:util");
+
 const MAX_DELAY = 24 * 3_600_000;
 
-export class Retry extends Error {
+/** Also one of another realm, as Node.js's own errors are under Jest. @param {unknown} value @returns {value is Error} */
+function isError(value) {
+  return value instanceof Error || types.isNativeError(value);
+}
+
+class Retry extends Error {
   name = "Retry";
 
   /** @param {string} [reason] @param {{ after?: number, cause?: unknown }} [options] */
@@ -18,19 +25,21 @@ export class Retry extends Error {
   }
 }
 
-export class Dead extends Error {
+class Dead extends Error {
   name = "Dead";
 }
 
-export class WorkError extends Error {
+class WorkError extends Error {
   name = "WorkError";
 }
 
 /** The connection has ended, and another may work. */
-export class Lost extends Error {}
+class Lost extends Error {}
 
 /** Another will not work, unless someone changes the broker or the options. */
-export class Refused extends Lost {}
+class Refused extends Lost {}
 
 /** Another client has connected with this identifier. */
-export class TakenOver extends Lost {}
+class TakenOver extends Lost {}
+
+module.exports = { isError, Retry, Dead, WorkError, Lost, Refused, TakenOver };

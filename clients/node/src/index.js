@@ -1,7 +1,6 @@
-import * as errors from "./errors.js";
-import * as worker from "./worker.js";
+// CommonJS, which every program can load: an ES module imports these names, and Jest needs no setting for it.
+const { Dead, Retry, WorkError } = require("./errors.js");
+const { Job } = require("./job.js");
+const { work } = require("./worker.js");
 
-/** @satisfies {typeof import("../index.js")} */
-const api = { work: worker.work, Dead: errors.Dead, Retry: errors.Retry, WorkError: errors.WorkError };
-
-export const { work, Dead, Retry, WorkError } = api;
+module.exports = /** @satisfies {typeof import("../index.js")} */ { work, Job, Dead, Retry, WorkError };

@@ -5,7 +5,7 @@
  * The broker does not say when it gives a job up. But it sends the lowest offset first, so a job that comes again
  * shows that those which went back before it, and have not come, are finished.
  */
-export class PartitionOrder {
+class PartitionOrder {
   /** By partition, the offsets in the order in which they went back. @type {Map<number, number[]>} */
   #returned = new Map();
 
@@ -24,3 +24,5 @@ export class PartitionOrder {
     return awaited.every((each) => each > offset);
   }
 }
+
+module.exports = { PartitionOrder };

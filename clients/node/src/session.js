@@ -1,23 +1,23 @@
 // One connection from CONNECT to its end: finds the group, works in it, and leaves at no cost to its jobs.
-import { setTimeout as sleep } from "node:timers/promises";
-import { Connection, refusalOf } from "./connection.js";
-import { Lost, Refused } from "./errors.js";
-import { Settlements } from "./settlements.js";
-import { printable } from "./text.js";
+const { setTimeout: sleep } = require("node:timers/promises");
+const { Connection, refusalOf } = require("./connection.js");
+const { Lost, Refused } = require("./errors.js");
+const { Settlements } = require("./settlements.js");
+const { printable } = require("./text.js");
 
 /** @import { IPublishPacket } from "mqtt" */
 /** @import { Answer } from "./connection.js" */
 /** @import { Dispatcher } from "./dispatcher.js" */
 /** @import { Address, Settings } from "./settings.js" */
 
-export const TICK = 100;
+const TICK = 100;
 
 const LOOKUP_TOPIC = "$SYS/group";
 const HANDSHAKE_MILLIS = 20_000;
 const REFRESH_MILLIS = 5000;
 const NOT_AUTHORIZED = 0x87;
 
-export class Session {
+class Session {
   joined = false;
   #settings;
   #dispatcher;
@@ -126,7 +126,7 @@ export class Session {
   async #stopIfEmpty() {
     if ((await this.#lookUp(this.#filter)).properties["group-backlog"] !== "0") return this.#pause();
     this.#settings.log.info("the group has no unfinished job");
-    this.#dispatcher.stopping = true;
+    this.#dispatcher.stop();
   }
 
   /** After UNSUBSCRIBE, the jobs that wait here go back without a failed attempt. */
@@ -143,3 +143,5 @@ export class Session {
     this.connection.check();
   }
 }
+
+module.exports = { TICK, Session };

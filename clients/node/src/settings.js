@@ -1,16 +1,18 @@
 // The options of work(), checked before anything connects.
-import { randomBytes } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { createSecureContext } from "node:tls";
-import { inspect } from "node:util";
-import { closest } from "./spelling.js";
+const { isUtf8 } = require("node:buffer");
+const { randomBytes } = require("node:crypto");
+const { existsSync, readFileSync } = require("node:fs");
+const { join } = require("node:path");
+const { createSecureContext } = require("node:tls");
+const { inspect } = require("node:util");
+const { closest } = require("./spelling.js");
 
 /** @import { Logger, Options } from "../index.js" */
-/** @typedef {{ host: string, port: number, tls: boolean, name: string }} Address */
+/** @typedef {{ host: string, port: number, name: string }} Address */
 /** @typedef {[test: (value: any) => boolean, allowed: string]} Rule */
 
-const ADDRESS = /^(?:(mqtts?):\/\/)?(?:\[([\da-f:.]+)\]|([\w.-]+))(?::(\d{1,5}))?\/?$/i;
+const ADDRESS = /^(?:(?:mqtts?|tcp|ssl|tls):\/\/)?(?:\[([\da-f:.]+(?:%[\w.-]+)?)\]|([\w.-]+))(?::(\d{1,5}))?\/?$/i;
+const TLS_SCHEME = /^\s*(mqtts|ssl|tls):\/\//i;
 const FILTER = /^(?:(?:\+|[^/+#]*)\/)*(?:[+#]|[^/+#]*)$/;
 const YEAR = 365 * 24 * 3_600_000;
 
@@ -59,7 +61,7 @@ const RULES = {
 const toStandardError = (message) => console.error("rotamq: %s", message);
 
 /** Throws a TypeError for a bad option. */
-export class Settings {
+class Settings {
   #given;
 
   /** @param {string} group @param {Options} options */
@@ -87,24 +89,25 @@ export class Settings {
     this.signal = given.signal;
     /** @type {Logger} */
     this.log = given.logger ?? { info: toStandardError, warn: toStandardError };
-    const tls = Boolean(given.tls || given.caFile || given.cert);
-    this.brokers = [given.broker ?? "127.0.0.1"]
-      .flat()
-      .join()
-      .split(",")
-      .map((text) => address(text, tls));
+    const brokers = String(given.broker ?? "127.0.0.1").split(",");
+    // One secure address makes all of them so, or a login could go out in the clear.
+    this.tls = Boolean(given.tls || given.caFile || given.cert) || brokers.some((text) => TLS_SCHEME.test(text));
+    this.brokers = brokers.map((text) => address(text, this.tls));
     if (given.password !== undefined && given.passwordFile)
       throw new TypeError("give password or passwordFile, not both");
     if (!given.cert !== !given.key) throw new TypeError("cert and key must be given together");
+    if (given.keyPasswordFile && !given.key) throw new TypeError("keyPasswordFile needs key");
     if (this.login().password !== undefined && given.username === undefined) {
       throw new TypeError("a password needs a username, because MQTT.js sends none without one");
     }
-    if (this.brokers.some((each) => each.tls)) this.tlsFiles();
+    if (this.tls) this.tlsFiles();
   }
 
   /** Read at each connect, as the files of TLS are, so that they can be replaced. */
   login() {
-    return { username: this.#given.username, password: this.#firstLine("passwordFile") ?? this.#given.password };
+    const password = this.#firstLine("passwordFile");
+    if (password === "") throw new TypeError("passwordFile: the file is empty, or its first line is");
+    return { username: this.#given.username, password: password ?? this.#given.password };
   }
 
   tlsFiles() {
@@ -122,10 +125,9 @@ export class Settings {
 
   /** @param {"passwordFile" | "keyPasswordFile"} name */
   #firstLine(name) {
-    return this.#read(name)
-      ?.toString()
-      .replace(/^\uFEFF/, "")
-      .split(/\r?\n/)[0];
+    const bytes = this.#read(name);
+    if (bytes && !isUtf8(bytes)) throw new TypeError(`${name}: cannot be used: it is not UTF-8`);
+    return bytes && new TextDecoder().decode(bytes).split(/[\r\n]/)[0];
   }
 
   /** @param {"caFile" | "cert" | "key" | "passwordFile" | "keyPasswordFile"} name */
@@ -156,16 +158,15 @@ function checked(options) {
   return Object.fromEntries(entries);
 }
 
-/** @param {string} text @param {boolean} alwaysTls @returns {Address} */
-function address(text, alwaysTls) {
-  const [matched, scheme, ipv6, hostName, digits] = ADDRESS.exec(text.trim()) ?? [];
-  const tls = alwaysTls || scheme?.toLowerCase() === "mqtts";
+/** @param {string} text @param {boolean} tls @returns {Address} */
+function address(text, tls) {
+  const [matched, ipv6, hostName, digits] = ADDRESS.exec(text.trim()) ?? [];
   const port = Number(digits ?? (tls ? 8883 : 1883));
   // It is not quoted, since a URL may have a password.
   if (!matched || port < 1 || port > 65_535) {
     throw new TypeError("broker: allowed are HOST, HOST:PORT, and those after mqtt:// or mqtts://");
   }
-  return { host: ipv6 ?? hostName, port, tls, name: `${ipv6 ? `[${ipv6}]` : hostName}:${port}` };
+  return { host: ipv6 ?? hostName, port, name: `${ipv6 ? `[${ipv6}]` : hostName}:${port}` };
 }
 
 /**
@@ -188,3 +189,5 @@ function saved(given) {
     throw new TypeError(`context: ${inspect(name)} cannot be read: ${error}`, { cause: error });
   }
 }
+
+module.exports = { Settings };

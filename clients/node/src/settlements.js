@@ -1,8 +1,9 @@
 // Turns one connection's messages into jobs, and tells the broker what became of them.
-import { Delivery } from "./delivery.js";
-import { Dead, Retry } from "./errors.js";
-import { PartitionOrder } from "./order.js";
-import { cause, printable, trace } from "./text.js";
+const { Delivery } = require("./delivery.js");
+const { Dead, Retry } = require("./errors.js");
+const { bytesOf } = require("./job.js");
+const { PartitionOrder } = require("./order.js");
+const { cause, printable, trace } = require("./text.js");
 
 /** @import { IPublishPacket } from "mqtt" */
 /** @import { Answer, Connection } from "./connection.js" */
@@ -13,7 +14,7 @@ import { cause, printable, trace } from "./text.js";
 /** More than a settlement takes besides its error. */
 const ENVELOPE_BYTES = 512;
 
-export class Settlements {
+class Settlements {
   /** @type {Set<Delivery>} */
   unsettled = new Set();
   replying = 0;
@@ -100,7 +101,7 @@ export class Settlements {
     if (room < 0) return this.#settleUnanswered(delivery, outcome, "it exceeds the broker's Maximum Packet Size");
     /** @type {Buffer} */
     let payload = Buffer.alloc(0);
-    let problem = outcome.failed ? cause(outcome.value) : "";
+    let problem = outcome.failed ? cause(outcome.value, 300) : "";
     try {
       if (!outcome.failed) payload = encode(outcome.value, Math.min(room, this.#settings.maxReplySize));
     } catch (error) {
@@ -138,9 +139,10 @@ export class Settlements {
   #settle(delivery, { failed, value }) {
     if (!this.unsettled.delete(delivery)) return;
     if (!failed) return this.#connection.publish(delivery.settleTopic, "done");
-    const text = printable(cause(value), Math.max(32, Math.min(1024, this.#connection.maxPacketSize - ENVELOPE_BYTES)));
+    const text = cause(value, Math.max(32, Math.min(1024, this.#connection.maxPacketSize - ENVELOPE_BYTES)));
     const delay = value instanceof Retry && value.after !== undefined ? ` ${Math.round(value.after)}ms` : "";
-    const verdict = value instanceof Dead ? `dead ${printable(text, 300)}` : `retry${delay}`;
+    const verdict =
+      value instanceof Dead ? `dead ${printable(cause(value, 300), Buffer.byteLength(text))}` : `retry${delay}`;
     this.#connection.publish(delivery.settleTopic, verdict, { userProperties: { "rotamq-error": text || "unknown" } });
     if (!(value instanceof Dead)) this.#holdBackSuccessors(delivery);
   }
@@ -166,10 +168,7 @@ export class Settlements {
 
 /** @param {unknown} result @param {number} maxBytes */
 function encode(result, maxBytes) {
-  const payload =
-    result instanceof Uint8Array
-      ? Buffer.from(result)
-      : Buffer.from(typeof result === "string" ? result : (JSON.stringify(result) ?? ""));
+  const payload = Buffer.from(bytesOf(result)); // a copy, since the handler may reuse its buffer
   if (payload.length > maxBytes) throw new Error(`it exceeds ${maxBytes} bytes`);
   return payload;
 }
@@ -182,3 +181,5 @@ function matches(filter, topic) {
   const fits = fixed === wanted ? levels.length === fixed.length : levels.length >= fixed.length;
   return fits && fixed.every((level, i) => level === "+" || level === levels[i]);
 }
+
+module.exports = { Settlements };

@@ -1,7 +1,7 @@
 // Finds the option that a mistyped name stands for.
 
 /** Undefined if more than a third of the name would have to change. @param {string} typed @param {string[]} names */
-export function closest(typed, names) {
+function closest(typed, names) {
   const distances = names.map((name) => editDistance(typed.toLowerCase(), name.toLowerCase()));
   const least = Math.min(...distances);
   return least <= Math.ceil(typed.length / 3) ? names[distances.indexOf(least)] : undefined;
@@ -19,3 +19,5 @@ function editDistance(from, to) {
   }
   return row[to.length];
 }
+
+module.exports = { closest };

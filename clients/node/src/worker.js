@@ -1,17 +1,18 @@
 // Keeps a connection to one of the brokers until it is stopped or refused.
-import { setTimeout as sleep } from "node:timers/promises";
-import { Dispatcher, STOP_GRACE } from "./dispatcher.js";
-import { Lost, Refused, TakenOver, WorkError } from "./errors.js";
-import { Session, TICK } from "./session.js";
-import { Settings } from "./settings.js";
-import { printable } from "./text.js";
+const { setTimeout: sleep } = require("node:timers/promises");
+const { Dispatcher, STOP_GRACE } = require("./dispatcher.js");
+const { Lost, Refused, TakenOver, WorkError } = require("./errors.js");
+const { Session, TICK } = require("./session.js");
+const { Settings } = require("./settings.js");
+const { onTermination } = require("./signals.js");
+const { printable } = require("./text.js");
 
 /** @import { Handler, Options } from "../index.js" */
 
 const MAX_RECONNECT_MILLIS = 5000;
 
 /** @param {string} group @param {Handler} handler @param {Options} [options] */
-export async function work(group, handler, options = {}) {
+async function work(group, handler, options = {}) {
   if (typeof handler !== "function" || handler.constructor.name.endsWith("GeneratorFunction")) {
     throw new TypeError("handler: allowed is a function that takes a job, and does not yield");
   }
@@ -19,18 +20,9 @@ export async function work(group, handler, options = {}) {
     throw new TypeError("handler: it gets only the job and no callback; return a promise that settles with the job");
   }
   const settings = new Settings(group, options);
-  const dispatcher = new Dispatcher(settings, handler);
-  const stop = () => (dispatcher.stopping = true);
-  const signals = settings.signal ? [] : ["SIGTERM", "SIGINT"];
-  signals.forEach((name) => process.on(name, stop));
-  settings.signal?.addEventListener("abort", stop);
-  if (settings.signal?.aborted) stop();
-  try {
-    await new Worker(settings, dispatcher).run();
-  } finally {
-    signals.forEach((name) => process.off(name, stop));
-    settings.signal?.removeEventListener("abort", stop);
-  }
+  const worker = new Worker(settings, handler);
+  const removeListener = settings.signal ? undefined : onTermination(() => worker.stop(), settings.log);
+  await worker.run().finally(removeListener);
 }
 
 class Worker {
@@ -42,10 +34,14 @@ class Worker {
   /** The jobs that were running when the drain's time had passed. @type {number | undefined} */
   #unfinished;
 
-  /** @param {Settings} settings @param {Dispatcher} dispatcher */
-  constructor(settings, dispatcher) {
+  /** @param {Settings} settings @param {Handler} handler */
+  constructor(settings, handler) {
     this.#settings = settings;
-    this.#dispatcher = dispatcher;
+    this.#dispatcher = new Dispatcher(settings, handler, () => this.#session?.connection.batch());
+  }
+
+  stop() {
+    this.#dispatcher.stop();
   }
 
   async run() {
@@ -124,3 +120,5 @@ class Worker {
     }
   }
 }
+
+module.exports = { work };

@@ -1,20 +1,26 @@
 // The worker of the contract suite, whose payloads say what to do: contract-worker.js GROUP NAME=VALUE...
-import { appendFileSync, existsSync } from "node:fs";
-import { setTimeout as sleep } from "node:timers/promises";
-import { Dead, Retry, work } from "rotamq";
+const { appendFileSync, existsSync } = require("node:fs");
+const { setTimeout: sleep } = require("node:timers/promises");
+const { Dead, Retry, work } = require("rotamq");
 
 const stop = new AbortController();
 const note = (/** @type {string} */ event) => appendFileSync("events", `${event}\n`);
+const block = (/** @type {number} */ millis) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, millis);
 
 /** @param {import("rotamq").Job} job */
 async function handle(job) {
+  if (job.payload.includes("{")) return note(`json ${job.json().n}`);
   const name = job.payload.toString();
-  const verb = name.split("-")[0];
+  const [verb, millis] = name.split("-");
   note(`start ${name} ${job.attempt}`);
   while ((verb === "hold" || verb === "deaf") && !existsSync(name)) {
     if (verb === "hold" && job.signal.aborted) return note(`cancelled ${name}`);
     await sleep(20);
   }
+  if (verb === "sleep") await sleep(Number(millis));
+  if (verb === "block") await Promise.resolve(Number(millis)).then(block);
+  if (verb === "chained")
+    throw new Error(`cannot store ${"x".repeat(5000)}`, { cause: new Error("connection refused") });
   if (verb === "fail" && job.attempt === 1) throw new Error("not yet");
   if (verb === "later" && job.attempt === 1) throw new Retry("busy", { after: 3_600_000 });
   if (verb === "broken") throw new Error(`no such\n\0\uffffmeter${"\u{1f600}".repeat(20_000)}`);
@@ -40,4 +46,4 @@ function option(argument) {
 }
 
 const [group, ...options] = process.argv.slice(2);
-await work(group, handle, Object.fromEntries(options.map(option)));
+work(group, handle, Object.fromEntries(options.map(option)));
