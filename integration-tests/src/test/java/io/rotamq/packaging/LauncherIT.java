@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -107,6 +108,14 @@ class LauncherIT {
 
         assertThat(succeed("ROTAMQ_JAVA_OPTS='" + options + "' bin/rotamq --version"))
                 .startsWith("RotaMQ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-XX:MaxRAM=768m -XX:ActiveProcessorCount=1, G1", "-XX:+UseSerialGC, Serial"})
+    void aBrokerRunsOnG1UnlessAnotherCollectorIsNamed(String options, String collector)
+            throws Exception {
+        assertThat(succeed("ROTAMQ_JAVA_OPTS='" + options + " -Xlog:gc' bin/rotamq start --help"))
+                .contains("Using " + collector);
     }
 
     @Test
