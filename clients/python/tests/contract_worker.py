@@ -38,6 +38,10 @@ def finish(job: rotamq.Job) -> object:
             raise rotamq.Retry("busy", after=3600)
         case "broken":
             raise ValueError("no such\n\0\uffffmeter" + "\U0001f600" * 20_000)
+        case "chained":
+            raise RuntimeError("cannot store " + "x" * 5000) from OSError("connection refused")
+        case "block":
+            time.sleep(seconds(job))
         case "returned":
             return rotamq.Dead("returned, not thrown")
         case "lazy":
@@ -54,21 +58,34 @@ def finish(job: rotamq.Job) -> object:
     return f"answer to {name}"
 
 
+def seconds(job: rotamq.Job) -> float:
+    """Of a payload such as sleep-MILLIS-NAME."""
+    return int(job.payload.split(b"-")[1]) / 1000
+
+
 def is_held(job: rotamq.Job) -> bool:
     return job.payload.startswith((b"hold", b"deaf")) and not os.path.exists(job.payload)
 
 
 def handle(job: rotamq.Job) -> object:
+    if b"{" in job.payload:
+        note(f"json {job.json()['n']}")
+        return None
     note(f"start {job.payload.decode()} {job.attempt}")
     while is_held(job):
         if job.cancelled and job.payload.startswith(b"hold"):
             note(f"cancelled {job.payload.decode()}")
             return None
         time.sleep(0.02)
+    if job.payload.startswith(b"sleep"):
+        time.sleep(seconds(job))
     return finish(job)
 
 
 async def handle_async(job: rotamq.Job) -> object:
+    if b"{" in job.payload:
+        note(f"json {job.json()['n']}")
+        return None
     note(f"start {job.payload.decode()} {job.attempt}")
     while is_held(job):
         try:
@@ -77,6 +94,8 @@ async def handle_async(job: rotamq.Job) -> object:
             if job.payload.startswith(b"hold"):
                 note(f"cancelled {job.payload.decode()}")
                 raise
+    if job.payload.startswith(b"sleep"):
+        await asyncio.sleep(seconds(job))
     return finish(job)
 
 

@@ -1,7 +1,6 @@
 """One MQTT connection: Paho, driven by the event loop, so that a single thread uses it."""
 
 import asyncio
-import contextlib
 import socket
 import ssl
 import threading
@@ -9,11 +8,12 @@ from collections import deque
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
-from paho.mqtt.client import MQTT_LOG_ERR, Client, MQTTMessage, MQTTv5
+from paho.mqtt.client import Client, MQTTMessage, MQTTv5
 from paho.mqtt.enums import CallbackAPIVersion, MQTTErrorCode
 from paho.mqtt.packettypes import PacketTypes
-from paho.mqtt.properties import MalformedPacket, Properties
+from paho.mqtt.properties import Properties
 
+from ._process import keep_from_children
 from ._settings import Address, Settings
 
 Pairs = Sequence[tuple[str, str]]
@@ -24,9 +24,12 @@ _TEMPORARY = {0x80, 0x88, 0x89, 0x97, 0x9C, 0x9D, 0x9F}
 _OTHER_ERROR = 0x83
 """Its name says nothing."""
 _TAKEN_OVER = 0x8E
+_NOT_MQTT = "the answer is not valid MQTT"
 _CONNACK = 0
 """In place of a packet identifier."""
 _PACKETS_PER_TURN = 64
+_HUNG_UP = (ssl.SSLEOFError, ssl.SSLZeroReturnError, ssl.SSLSyscallError)
+"""The other side has only closed the connection, as a balancer without a backend does."""
 
 
 class Lost(Exception):
@@ -63,13 +66,39 @@ def _properties(packet: int, pairs: Pairs) -> Properties:
     return properties
 
 
+class _TlsSocket(ssl.SSLSocket):
+    """Keeps the error of a read, of which Paho passes on only that there was one."""
+
+    error: OSError | None = None
+
+    def do_handshake(self, block: bool = False) -> None:
+        keep_from_children(self)
+        try:
+            super().do_handshake(block)
+        except OSError:
+            self.close()  # Paho would leave that to the garbage collector
+            raise
+
+    def recv(self, buflen: int = 1024, flags: int = 0) -> bytes:
+        try:
+            return super().recv(buflen, flags)
+        except (ssl.SSLWantReadError, ssl.SSLWantWriteError):
+            raise
+        except OSError as error:
+            self.error = error
+            raise
+
+
+def _tls_refusal(error: Exception | None) -> Refused | None:
+    lasting = isinstance(error, ssl.SSLError) and not isinstance(error, _HUNG_UP)
+    return Refused(f"TLS failed: {error}") if lasting else None
+
+
 class Connection:
     """Its coroutines raise `Lost` once it has ended."""
 
     def __init__(self, settings: Settings, received: Callable[[MQTTMessage], None], ended: Callable[[], None]) -> None:
         self.end: Lost | None = None
-        self.unreadable: str | None = None
-        """Why Paho can read no further. Writing still works."""
         self.max_packet_size = 268_435_455
         self._settings = settings
         self._received = received
@@ -84,7 +113,7 @@ class Connection:
         self._keep_alive = settings.keep_alive
         self._heard = self._probed = self._loop.time()
         self._messages = 0
-        self._socket_error = ""
+        self._accepted = False
 
     async def open(self, address: Address, pairs: Pairs) -> Answer:
         """Returns the CONNACK."""
@@ -95,7 +124,7 @@ class Connection:
         client.on_message = self._message
         client.on_subscribe = lambda _c, _d, mid, codes, answer: self._answered(mid, _answer(codes[0], answer))
         client.on_unsubscribe = lambda _c, _d, mid, codes, answer: self._answered(mid, _answer(codes[0], answer))
-        client.on_log = self._logged
+        client.on_socket_open = self._opened
         properties = _properties(PacketTypes.CONNECT, pairs)
         properties.ReceiveMaximum = self._settings.window
         connack = self._request(_CONNACK)
@@ -138,10 +167,12 @@ class Connection:
     def keep_alive(self) -> None:
         """Paho ignores the broker's keep alive and has no call for a ping, so an idle request serves as one."""
         now = self._loop.time()
-        if self.end or self._socket is None:
+        if self.end or not self._accepted:
             return
-        if now - self._heard > 1.5 * self._keep_alive and not self.unreadable:
-            self.close(Lost(f"no answer for {1.5 * self._keep_alive:g} s"))
+        # Silence counts from a request, so that a blocked event loop is not taken for a silent broker.
+        if self._heard < self._probed:
+            if now - self._probed > self._keep_alive:
+                self.close(Lost(f"no answer for {self._keep_alive} s"))
         elif now - self._probed > self._keep_alive / 2:
             self._probed = now
             self._client.unsubscribe(LOOKUP_TOPIC)
@@ -150,14 +181,6 @@ class Connection:
         self._client.disconnect()
         self._client.loop_write()
 
-    def shut_down(self) -> bool:
-        """Ends without a DISCONNECT or a reset, which could lose the last results. False while some are unsent."""
-        if self._client.want_write():
-            return False
-        with contextlib.suppress(OSError):
-            socket.socket.shutdown(self._socket, socket.SHUT_WR)
-        return True
-
     def close(self, end: Lost) -> None:
         if self.end:
             return
@@ -165,14 +188,11 @@ class Connection:
         if self._socket is not None:
             self._unregister()
             self._socket.close()
-        self._fail_requests(end)
-        self._ended()
-
-    def _fail_requests(self, end: Lost) -> None:
         for request in self._requests.values():
             if not request.done():
                 request.set_exception(end)
         self._requests.clear()
+        self._ended()
 
     def _dial(self, address: Address, properties: Properties) -> None:
         """On a thread of its own, because Paho blocks until TLS is established."""
@@ -181,15 +201,22 @@ class Connection:
             if self._settings.username is not None:
                 self._client.username_pw_set(self._settings.username, self._settings.password())
             if address.tls:
-                self._client.tls_set_context(self._settings.tls_context())
+                context = self._settings.tls_context()
+                context.sslsocket_class = _TlsSocket
+                self._client.tls_set_context(context)
             # Otherwise Paho would write, and call back, on this thread.
             self._client.on_socket_register_write = lambda *_: None
             self._client.connect(address.host, address.port, self._keep_alive, clean_start=True, properties=properties)
         except (OSError, ValueError) as error:
-            lasting = isinstance(error, ssl.SSLError) and not isinstance(error, ssl.SSLEOFError)
-            failure = Refused(f"TLS failed: {error}") if lasting else Lost(f"cannot connect: {error}")
-        with contextlib.suppress(RuntimeError):  # the worker has stopped, and its loop is closed
+            failure = _tls_refusal(error) or Lost(f"cannot connect: {error}")
+        try:
             self._loop.call_soon_threadsafe(self._dialled, failure)
+        except RuntimeError:  # the worker has stopped, and its loop is closed
+            if opened := self._client.socket():
+                opened.close()
+
+    def _opened(self, _client: Client, _data: None, opened: Any) -> None:
+        keep_from_children(opened)
 
     def _dialled(self, failure: Lost | None) -> None:
         opened: Any = self._client.socket()
@@ -218,15 +245,15 @@ class Connection:
     def _write(self, waited: bool = False) -> None:
         if waited:
             self._loop.remove_writer(self._socket)
-        if not self.end:
-            self._client.loop_write()
+        if not self.end and self._client.loop_write() != MQTTErrorCode.MQTT_ERR_SUCCESS:
+            self.close(self._failure())
         if not self.end and self._client.want_write():
             self._loop.add_writer(self._socket, self._write, True)
 
     def _read(self) -> None:
         self._heard = self._loop.time()
         for _ in range(_PACKETS_PER_TURN):
-            if self.end or self.unreadable:
+            if self.end:
                 return
             before = self._messages
             self._read_packet()
@@ -240,34 +267,19 @@ class Connection:
         try:
             status = self._client.loop_read()
         except Exception as error:  # Paho has no common type for what it cannot parse
-            if _CONNACK in self._requests:
-                self.close(Refused("the answer is not valid MQTT"))
-            elif isinstance(error, MalformedPacket):
-                self._stop_reading(str(error))
-            else:
-                self.close(Lost(f"cannot read a packet: {error!r}"))
+            self.close(Lost(f"cannot read a packet: {error!r}") if self._accepted else Refused(_NOT_MQTT))
             return
-        if status != MQTTErrorCode.MQTT_ERR_SUCCESS:
-            self.close(Lost("the connection was closed"))
+        if status == MQTTErrorCode.MQTT_ERR_PROTOCOL and not self._accepted:
+            self.close(Refused(_NOT_MQTT))
+        elif status != MQTTErrorCode.MQTT_ERR_SUCCESS:
+            self.close(self._failure())
 
-    def _stop_reading(self, why: str) -> None:
-        """Paho refuses U+FEFF in a property, which MQTT allows, and cannot pass over that packet."""
-        self.unreadable = why
-        self._loop.add_reader(self._socket, self._discard)
-        self._fail_requests(Lost(why))
-        self._send_queued()
-
-    def _discard(self) -> None:
-        try:
-            ended = not socket.socket.recv(self._socket, 1 << 16)  # past TLS, which need not decrypt it
-        except OSError as error:
-            ended = not isinstance(error, BlockingIOError)
-        if ended:
-            self.close(Lost(f"left because of a job that Paho cannot decode: {self.unreadable}"))
+    def _failure(self) -> Lost:
+        """TLS 1.3 refuses a client's certificate only after the handshake."""
+        error = self._socket.error if isinstance(self._socket, _TlsSocket) and not self._accepted else None
+        return _tls_refusal(error) or Lost("the connection was closed")
 
     def _request(self, mid: int | None) -> asyncio.Future[Answer]:
-        if self.unreadable:
-            raise Lost(self.unreadable)
         request = self._requests[mid] = self._loop.create_future()
         return request
 
@@ -278,13 +290,10 @@ class Connection:
 
     def _send_queued(self) -> None:
         """Keeps to the broker's Receive Maximum."""
-        while self._queued and (len(self._unacknowledged) < self._window or self.unreadable):
+        while self._queued and len(self._unacknowledged) < self._window:
             topic, payload, properties, then = self._queued.popleft()
-            sent = self._client.publish(topic, payload, 0 if self.unreadable else 1, properties=properties)
+            sent = self._client.publish(topic, payload, 1, properties=properties)
             self._unacknowledged[sent.mid] = then
-        if self.unreadable:  # no PUBACK will be read
-            while self._unacknowledged:
-                self._loop.call_soon(self._unacknowledged.popitem()[1], Answer(0, "", {}))
         # With a callback, Paho builds costly arguments for each publish at QoS 0 too.
         self._client.on_publish = self._acknowledged if self._unacknowledged else None
 
@@ -298,23 +307,12 @@ class Connection:
         self._received(message)
 
     def _connected(self, client: Client, _data: None, _flags: Any, code: Any, properties: Any) -> None:
-        client.on_log = None
+        self._accepted = True
         self._window = getattr(properties, "ReceiveMaximum", self._window)
         self._keep_alive = getattr(properties, "ServerKeepAlive", 0) or self._keep_alive
         self.max_packet_size = getattr(properties, "MaximumPacketSize", self.max_packet_size)
         self._answered(_CONNACK, _answer(code, properties))
 
-    def _logged(self, _client: Client, _data: None, level: int, text: str) -> None:
-        """Only Paho's log has the alert with which TLS 1.3 refuses a certificate."""
-        if level == MQTT_LOG_ERR:
-            self._socket_error = text.partition(": ")[2] or text
-
     def _disconnected(self, client: Client, _data: None, flags: Any, code: Any, properties: Any) -> None:
         if flags.is_disconnect_packet_from_server:
             self.close((TakenOver if code.value == _TAKEN_OVER else Lost)(_answer(code, properties).reason))
-        elif "alert" in self._socket_error.lower():
-            self.close(Refused(f"TLS failed: {self._socket_error}"))
-        elif self._socket_error.startswith("Unrecognised command"):
-            self.close(Refused("the answer is not valid MQTT"))
-        else:
-            self.close(Lost(self._socket_error or "the connection was closed"))

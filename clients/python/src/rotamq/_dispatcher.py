@@ -2,22 +2,28 @@
 
 import asyncio
 import contextlib
+import contextvars
 import inspect
 import math
+import os
+import sys
 import threading
+import traceback
 from collections import deque
 from collections.abc import Awaitable, Callable
 from concurrent.futures import Future
 from dataclasses import dataclass
 from queue import SimpleQueue
-from typing import Any
+from typing import Any, NoReturn
 
 from ._job import Dead, Job, Retry
-from ._settings import Settings
+from ._settings import Flag, Settings
 from ._text import log, printable
 
 Handler = Callable[[Job], object]
 
+TICK = 0.1
+"""The seconds between two looks at all deadlines."""
 STOP_GRACE = 5.0
 """The seconds in which a job that was told to stop is expected to do so."""
 
@@ -51,9 +57,10 @@ class Delivery:
 class Dispatcher:
     """It outlives connections, so that a job that is still running keeps its key from its own repeat."""
 
-    def __init__(self, settings: Settings, handler: Handler) -> None:
+    def __init__(self, settings: Settings, handler: Handler, stop: Flag) -> None:
         self.running: set[Delivery] = set()
-        self.stopping = False
+        self._stop = stop
+        self._stopped = False
         self._settings = settings
         self._handler = handler
         self._is_async = inspect.iscoroutinefunction(handler)
@@ -63,10 +70,21 @@ class Dispatcher:
         """The heads of the queues that have no running job."""
         self._for_threads: SimpleQueue[Delivery | None] = SimpleQueue()
         self._from_threads: deque[tuple[Delivery, object, BaseException | None]] = deque()
-        self._threads = 0
+        self._threads: list[threading.Thread] = []
+        self._context = contextvars.copy_context()
+        self._checked = self._loop.time()
         self._will_start = False
         self._will_collect = False
         self._totals = {"done": 0, "retried": 0, "dead": 0, "abandoned": 0}
+
+    @property
+    def stopping(self) -> bool:
+        """No further job starts. A stop is final, even if the program clears its event."""
+        self._stopped = self._stopped or self._stop.is_set()
+        return self._stopped
+
+    def stop(self) -> None:
+        self._stopped = True
 
     def submit(self, delivery: Delivery) -> None:
         queue = self._queues.setdefault(delivery.queue, deque())
@@ -86,7 +104,7 @@ class Dispatcher:
         self._start_soon()
 
     def check_deadlines(self) -> None:
-        now = self._loop.time()
+        now = self._checked = self._loop.time()
         for delivery in [each for each in self.running if each.deadline <= now]:
             if delivery.job.cancelled:
                 delivery.deadline = math.inf
@@ -101,10 +119,14 @@ class Dispatcher:
         return ", ".join(f"{count} {result}" for result, count in totals.items())
 
     def close(self) -> None:
-        self.stopping = True
+        self.stop()
         self.release(list(self.running))
-        for _ in range(self._threads):
+        self._checked = math.inf
+        for _ in self._threads:
             self._for_threads.put(None)
+        if not self.running:  # they are idle, and end at once
+            for thread in self._threads:
+                thread.join(TICK)
 
     def _cancel(self, delivery: Delivery) -> None:
         if not delivery.job.cancelled:
@@ -145,19 +167,23 @@ class Dispatcher:
         if self._is_async:
             self._await(delivery, lambda: self._handler(delivery.job))
             return
-        if self._threads < len(self.running):
-            self._threads += 1
+        if len(self._threads) < len(self.running):
             # A daemon, so that a job that never stops cannot keep the process from ending.
-            threading.Thread(target=self._run_jobs, name=f"rotamq-job-{self._threads}", daemon=True).start()
+            thread = threading.Thread(target=self._run_jobs, name=f"rotamq-job-{len(self._threads) + 1}", daemon=True)
+            self._threads.append(thread)
+            thread.start()
         self._for_threads.put(delivery)
 
     def _run_jobs(self) -> None:
+        process = os.getpid()
         while delivery := self._for_threads.get():
             result, error = None, None
             try:
                 result = self._handler(delivery.job)
             except BaseException as raised:  # even SystemExit is only a failed attempt
                 error = raised
+            if os.getpid() != process:
+                _end_child(error)
             self._from_threads.append((delivery, result, error))
             if not self._will_collect:  # waking the loop is a system call
                 self._will_collect = True
@@ -176,23 +202,39 @@ class Dispatcher:
             self._finish(delivery, result, error)
 
     def _await(self, delivery: Delivery, call: Callable[[], Any]) -> None:
-        async def run() -> tuple[object, BaseException | None]:
+        async def run() -> None:
+            process = os.getpid()
+            result, error = None, None
+            await self._let_loop_catch_up(delivery)
             try:
                 result = call()
                 while isinstance(result, Awaitable | Future):  # a handler may return work that is still to be done
                     result = await (asyncio.wrap_future(result) if isinstance(result, Future) else result)
-                return result, None
-            except (Exception, SystemExit) as error:
-                return None, error
+            except (Exception, SystemExit) as raised:
+                result, error = None, raised
+            if os.getpid() != process:
+                _end_child(error)
+            self._finish(delivery, result, error)  # now, since the next task may block the loop
 
-        def done(task: asyncio.Task[tuple[object, BaseException | None]]) -> None:
+        def done(task: asyncio.Task[None]) -> None:
             error = Retry("its task was cancelled") if task.cancelled() else task.exception()
-            self._finish(delivery, *(task.result() if error is None else (None, error)))
+            if error is not None and delivery in self.running:
+                self._finish(delivery, None, error)
+            elif error is not None:
+                raise error
 
-        delivery.task = task = self._loop.create_task(run())
+        # Otherwise it would have the context variables of the job that ended before it.
+        delivery.task = task = self._loop.create_task(run(), context=self._context.copy())
         task.add_done_callback(done)
         if delivery.job.cancelled:
             task.cancel()
+
+    async def _let_loop_catch_up(self, delivery: Delivery) -> None:
+        """After a job has blocked the loop, the worker talks to the broker before another may block it."""
+        while self._loop.time() - self._checked > 5 * TICK and not delivery.job.cancelled:
+            delivery.deadline = math.inf
+            await asyncio.sleep(2 * TICK)
+            delivery.deadline = self._loop.time() + (self._settings.timeout or math.inf)
 
     def _finish(self, delivery: Delivery, result: object, error: BaseException | None) -> None:
         self.running.remove(delivery)
@@ -211,3 +253,13 @@ class Dispatcher:
             self._totals["done" if error is None else "dead" if isinstance(error, Dead) else "retried"] += 1
             delivery.ended(delivery, result, error)
         self._start_jobs()
+
+
+def _end_child(error: BaseException | None) -> NoReturn:
+    """A child that a handler has forked, and that leaves the handler, is no second worker."""
+    status = error.code if isinstance(error, SystemExit) else error
+    if isinstance(error, Exception):
+        traceback.print_exception(error)
+    with contextlib.suppress(OSError, ValueError, AttributeError):
+        sys.stdout.flush()
+    os._exit(0 if status is None else status if isinstance(status, int) else 1)

@@ -1,14 +1,15 @@
 """What a handler gets, and what it may raise."""
 
 import json
+import secrets
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import UTC, datetime
 from typing import Any
 
 _MAX_DELAY = 24 * 3600
 
 
-@dataclass(slots=True, kw_only=True)
+@dataclass(slots=True, init=False)
 class Job:
     """One attempt at a job. A job can run twice, so let its effect depend on `id`."""
 
@@ -25,12 +26,42 @@ class Job:
     """The client identifier of its publisher."""
     properties: dict[str, str]
     """The user properties. Of a repeated name, the last value."""
-    cancelled: bool = False
+    cancelled: bool
     """Set when the handler should stop. What it returns after that does not count."""
 
+    def __init__(
+        self,
+        payload: object = b"",
+        *,
+        id: str | None = None,
+        key: str = "",
+        topic: str = "",
+        attempt: int = 1,
+        time: datetime | None = None,
+        publisher: str = "",
+        properties: dict[str, str] | None = None,
+        cancelled: bool = False,
+    ) -> None:
+        """A handler's test needs only the payload: bytes, a string, or a value to be written as JSON."""
+        self.id = secrets.token_hex(8) if id is None else id
+        self.key = key
+        self.topic = topic
+        self.payload = encode(payload)
+        self.attempt = attempt
+        self.time = time or datetime.now(UTC)
+        self.publisher = publisher
+        self.properties = {} if properties is None else properties
+        self.cancelled = cancelled
+
     def json(self) -> Any:
-        """The payload, parsed."""
-        return json.loads(self.payload)
+        """The payload, parsed. It must be UTF-8, and may begin with a byte order mark."""
+        return json.loads(self.payload.decode("utf-8-sig"))
+
+
+def encode(value: object) -> bytes:
+    if isinstance(value, bytes | bytearray | memoryview):
+        return bytes(value)
+    return b"" if value is None else (value if isinstance(value, str) else json.dumps(value)).encode()
 
 
 class Retry(Exception):

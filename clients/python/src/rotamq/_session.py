@@ -6,12 +6,10 @@ import shlex
 from paho.mqtt.client import MQTTMessage
 
 from ._connection import LOOKUP_TOPIC, Answer, Connection, Lost, Refused
-from ._dispatcher import Dispatcher
+from ._dispatcher import TICK, Dispatcher
 from ._settings import Address, Settings
 from ._settlements import Settlements
 from ._text import log, printable
-
-TICK = 0.1
 
 _HANDSHAKE_SECONDS = 20
 _REFRESH_SECONDS = 5
@@ -33,15 +31,10 @@ class Session:
     async def run(self, address: Address) -> None:
         """Returns when the worker has stopped and left; otherwise raises `Lost`."""
         try:
-            try:
-                async with asyncio.timeout(_HANDSHAKE_SECONDS):
-                    await self._join(address)
-                await self._work()
-                await self._leave()
-            except Lost:
-                if self.connection.unreadable and not self.connection.end:
-                    await self._leave_unreadable_job()
-                raise
+            async with asyncio.timeout(_HANDSHAKE_SECONDS):
+                await self._join(address)
+            await self._work()
+            await self._leave()
         except TimeoutError:
             raise Lost("the broker does not answer") from None
         finally:
@@ -64,7 +57,8 @@ class Session:
     async def _join(self, address: Address) -> None:
         settings = self._settings
         capacity = [("rotamq-concurrency", str(settings.concurrency)), ("rotamq-prefetch", str(settings.prefetch))]
-        connack = await self.connection.open(address, [("rotamq-settle", "explicit"), *capacity])
+        features = [("rotamq-settle", "explicit"), ("rotamq-bom", "replace")]
+        connack = await self.connection.open(address, features + capacity)
         if connack.code:
             raise connack.refusal()
         if connack.properties.get("rotamq-settle-groups") != "all":
@@ -76,9 +70,6 @@ class Session:
         if refusal := await self._subscribe():
             raise refusal
         log.info("working on %s at %s as %s", printable(self._filter), address, printable(settings.client_id))
-        self._take_early_jobs()
-
-    def _take_early_jobs(self) -> None:
         self.joined = True
         for message in self._early:
             self._settlements.received(message)
@@ -125,7 +116,7 @@ class Session:
             elif idle and self._settings.until_empty:
                 if (await self._look_up(self._filter)).properties.get("group-backlog") == "0":
                     log.info("the group has no unfinished job")
-                    self._dispatcher.stopping = True
+                    self._dispatcher.stop()
                 await self._pause()
 
     async def _leave(self) -> None:
@@ -137,21 +128,6 @@ class Session:
         await self.connection.unsubscribe(LOOKUP_TOPIC)  # its answer shows that the broker has read all results
         self.connection.disconnect()
 
-    async def _leave_unreadable_job(self) -> None:
-        """Finishes the earlier jobs. The unreadable one is then the oldest, which the broker blames for the loss."""
-        if self._early:
-            self._take_early_jobs()
-        while self._settlements.unsettled and (self._dispatcher.running or not self._dispatcher.stopping):
-            await asyncio.sleep(TICK)
-        async with asyncio.timeout(_HANDSHAKE_SECONDS):
-            while not self.connection.end and not self.connection.shut_down():
-                await asyncio.sleep(TICK)
-            while True:
-                self.connection.check()
-                await asyncio.sleep(TICK)
-
     async def _pause(self) -> None:
         await asyncio.sleep(TICK)
         self.connection.check()
-        if self.connection.unreadable:
-            raise Lost(self.connection.unreadable)

@@ -12,7 +12,10 @@ from typing import Any, NamedTuple, Protocol, TypedDict
 
 File = str | os.PathLike[str]
 
-_ADDRESS = re.compile(r"(?:(mqtts?)://)?(?:\[([0-9A-Fa-f:.]+)\]|([\w.-]+))(?::([0-9]{1,5}))?/?")
+_ADDRESS = re.compile(
+    r"(?:(?:mqtt|tcp|(mqtts|ssl|tls))://)?(?:\[([0-9a-f:.]+(?:%[\w.-]+)?)\]|([\w.-]+))(?::([0-9]{1,5}))?/?",
+    re.IGNORECASE,
+)
 _FILTER = re.compile(r"(?:(?:\+|[^/+#\0]*)/)*(?:[+#]|[^/+#\0]*)")
 _YEAR = 365 * 24 * 3600
 
@@ -66,7 +69,7 @@ class Settings:
             raise TypeError(f"{name}: unknown option" + (f"; did you mean {similar[0]}?" if similar else ""))
         if not isinstance(group, str) or not group:
             raise ValueError(f"group: {group!r}; allowed: the name of a durable group")
-        self.group = group
+        self.group = _sendable("group", group)
         self._given: dict[str, Any] = {name: value for name, value in options.items() if value is not None}
         self._given = _saved(self._text("context"), self._given) | self._given
         self.concurrency = self._whole("concurrency", 1, 1, 10_000)
@@ -91,7 +94,11 @@ class Settings:
 
     def password(self) -> str | None:
         """Read at each connect, as the files of TLS are, so that they can be replaced."""
-        return self._first_line("password_file") if "password_file" in self._given else self._given.get("password")
+        if "password_file" not in self._given:
+            return self._given.get("password")
+        if not (password := self._first_line("password_file")):
+            raise ValueError(f"password_file: {self._given['password_file']} is empty, or its first line is")
+        return password
 
     def tls_context(self) -> ssl.SSLContext:
         step = "ca_file"
@@ -112,31 +119,36 @@ class Settings:
                 raise self._bad(name, "the path of a file")
         if not isinstance(self._given.get("password", ""), str):
             raise ValueError("password: must be a string")
+        _sendable("password", self._given.get("password", ""))
         if "password" in self._given and "password_file" in self._given:
             raise ValueError("give password or password_file, not both")
         if ("cert" in self._given) != ("key" in self._given):
             raise ValueError("cert and key must be given together")
+        if "key_password_file" in self._given and "key" not in self._given:
+            raise ValueError("key_password_file needs key")
         if self.password() is not None and self.username is None:
             raise ValueError("a password needs a username, because Paho sends none without one")
         if any(each.tls for each in self.brokers):
             self.tls_context()
 
     def _brokers(self) -> list[Address]:
-        tls = self._flag("tls") or "ca_file" in self._given or "cert" in self._given
-        addresses = []
+        """If one address asks for TLS, all use it, so that a login never goes out in the clear."""
+        found = []
         for text in ",".join(self._texts("broker") if "broker" in self._given else ["127.0.0.1"]).split(","):
             parts = _ADDRESS.fullmatch(text.strip())
             if not parts or not 0 < int(parts[4] or 1) < 65_536:
                 # It is not quoted, since a URL may have a password.
                 raise ValueError("broker: allowed are HOST, HOST:PORT, and those after mqtt:// or mqtts://")
-            secure = tls or parts[1] == "mqtts"
-            addresses.append(Address(parts[2] or parts[3], int(parts[4] or (8883 if secure else 1883)), secure))
-        return addresses
+            found.append(parts)
+        tls = self._flag("tls") or "ca_file" in self._given or "cert" in self._given or any(each[1] for each in found)
+        return [Address(each[2] or each[3], int(each[4] or (8883 if tls else 1883)), tls) for each in found]
 
     def _first_line(self, name: str) -> str:
         try:
             return Path(self._given[name]).read_text("utf-8-sig").partition("\n")[0]
-        except (OSError, UnicodeError) as error:
+        except UnicodeError:
+            raise ValueError(f"{name}: cannot be read: it is not UTF-8") from None
+        except OSError as error:
             raise ValueError(f"{name}: cannot be read: {error}") from error
 
     def _whole(self, name: str, default: int, low: int, high: int) -> int:
@@ -159,17 +171,23 @@ class Settings:
     def _text(self, name: str) -> str | None:
         if not isinstance(value := self._given.get(name), str | None):
             raise self._bad(name, "a string")
-        return value
+        return value and _sendable(name, value)
 
     def _texts(self, name: str) -> list[str]:
         value = self._given.get(name, [])
         values = list(value) if isinstance(value, list | tuple) else [value]
         if not all(isinstance(each, str) and each for each in values):
             raise self._bad(name, "a string that is not empty, or a list of them")
-        return values
+        return [_sendable(name, each) for each in values]
 
     def _bad(self, name: str, allowed: str) -> ValueError:
         return ValueError(f"{name}: {self._given[name]!r}; allowed: {allowed}")
+
+
+def _sendable(name: str, text: str) -> str:
+    if re.search("[\0\ud800-\udfff]", text) or len(text.encode()) > 65_535:
+        raise ValueError(f"{name}: allowed is valid Unicode of up to 65535 bytes, without U+0000")
+    return text
 
 
 def _saved(name: str | None, given: Mapping[str, Any]) -> dict[str, Any]:

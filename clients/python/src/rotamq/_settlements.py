@@ -2,14 +2,13 @@
 
 import asyncio
 import functools
-import json
 from datetime import datetime
 
 from paho.mqtt.client import MQTTMessage, topic_matches_sub
 
 from ._connection import Answer, Connection
 from ._dispatcher import Delivery, Dispatcher
-from ._job import Dead, Job, Retry
+from ._job import Dead, Job, Retry, encode
 from ._order import PartitionOrder
 from ._settings import Settings
 from ._text import cause, log, printable, trace
@@ -71,7 +70,9 @@ class Settlements:
         properties: dict[str, str] = {}
         # A publisher may use the broker's names, but its properties come first.
         for name, value in reversed(getattr(message.properties, "UserProperty", ())):
-            (brokers if name in _BROKERS and name not in brokers else properties).setdefault(name, value)
+            found = brokers if name in _BROKERS and name not in brokers else properties
+            found.setdefault(_with_marks(name), _with_marks(value))
+        response_topic = getattr(message.properties, "ResponseTopic", None)
         job = Job(
             id=brokers["job-id"],
             key=brokers.get("key", ""),
@@ -89,7 +90,7 @@ class Settlements:
             settle_topic=brokers["rotamq-settle"],
             partition=int(brokers["partition"]),
             offset=int(brokers["offset"]),
-            response_topic=getattr(message.properties, "ResponseTopic", None),
+            response_topic=response_topic and _with_marks(response_topic),
             correlation=getattr(message.properties, "CorrelationData", None),
         )
         millis = brokers.get("ack-timeout-ms", "")  # the publisher's, if the group has none
@@ -128,7 +129,7 @@ class Settlements:
         if room < 0:
             self._settle_unanswered(delivery, error, "it exceeds the broker's Maximum Packet Size")
             return
-        payload, problem = b"", "" if error is None else cause(error)
+        payload, problem = b"", "" if error is None else cause(error, 300)
         try:
             payload = _encode(result, min(room, self._settings.max_reply_size))
         except (TypeError, ValueError, RecursionError) as unfit:
@@ -159,14 +160,14 @@ class Settlements:
         if error is None:
             self._connection.publish(delivery.settle_topic, b"done")
             return
-        text = printable(cause(error), max(32, min(1024, self._connection.max_packet_size - _ENVELOPE_BYTES)))
+        room = max(32, min(1024, self._connection.max_packet_size - _ENVELOPE_BYTES))
         if isinstance(error, Dead):
-            verdict = f"dead {printable(text, 300)}"
+            verdict = f"dead {cause(error, min(room, 300))}"
         elif isinstance(error, Retry) and error.after is not None:
             verdict = f"retry {round(error.after * 1000)}ms"
         else:
             verdict = "retry"
-        self._connection.publish(delivery.settle_topic, verdict.encode(), [("rotamq-error", text)])
+        self._connection.publish(delivery.settle_topic, verdict.encode(), [("rotamq-error", cause(error, room))])
         if not isinstance(error, Dead):
             self._hold_back_successors(delivery)
 
@@ -187,11 +188,13 @@ class Settlements:
         self._connection.publish(delivery.settle_topic, b"return 100ms")
 
 
+def _with_marks(text: str) -> str:
+    """Paho refuses U+FEFF in a property, although MQTT allows it, so the worker has asked for another character."""
+    return text.replace("\ufdd0", "\ufeff")
+
+
 def _encode(result: object, max_bytes: int) -> bytes:
-    if isinstance(result, bytes | bytearray | memoryview):
-        payload = bytes(result)
-    else:
-        payload = b"" if result is None else (result if isinstance(result, str) else json.dumps(result)).encode()
+    payload = encode(result)
     if len(payload) > max_bytes:
         raise ValueError(f"it exceeds {max_bytes} bytes")
     return payload

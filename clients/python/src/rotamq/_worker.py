@@ -6,19 +6,20 @@ import inspect
 import itertools
 import math
 import random
-import signal
 import threading
-from collections.abc import Iterator
-from typing import Any, Unpack
+from typing import Unpack
 
 from ._connection import Lost, Refused, TakenOver
-from ._dispatcher import STOP_GRACE, Dispatcher, Handler
+from ._dispatcher import STOP_GRACE, TICK, Dispatcher, Handler
 from ._job import WorkError
-from ._session import TICK, Session
-from ._settings import Options, Settings
+from ._process import stopped_by_signals
+from ._session import Session
+from ._settings import Flag, Options, Settings
 from ._text import log, printable
 
 _MAX_RECONNECT_SECONDS = 5.0
+_random = random.SystemRandom()
+"""The program may have seeded the shared generator, and relies on its sequence."""
 
 
 def work(group: str, handler: Handler, **options: Unpack[Options]) -> None:
@@ -28,16 +29,65 @@ def work(group: str, handler: Handler, **options: Unpack[Options]) -> None:
     threads, and an `async def` as tasks. Raises ValueError or TypeError for a bad option, and `WorkError`.
     """
     settings = _checked(group, handler, options)
+    if _has_running_loop():
+        raise RuntimeError("work would block the running event loop; use await rotamq.work_async(...)")
+    if not settings.stop and threading.current_thread() is not threading.main_thread():
+        raise ValueError("outside the main thread a worker gets no signals; give it stop=threading.Event()")
+    signalled = _Flag()
     try:
-        asyncio.run(_run(settings, handler))
+        # With a factory, the runner leaves the thread's current event loop as it is.
+        with _signals(settings, signalled), asyncio.Runner(loop_factory=_new_loop) as runner:
+            runner.run(_run(settings, handler, signalled))
     except WorkError as error:
         # The event loop's frames would only bury the cause.
         raise error.with_traceback(None) from None
 
 
 async def work_async(group: str, handler: Handler, **options: Unpack[Options]) -> None:
-    """The same as `work`, on the running event loop. Cancelling it cancels the running jobs."""
-    await _run(_checked(group, handler, options), handler)
+    """The same as `work`, on the running event loop. Cancelling it cancels the running jobs, and gives them back."""
+    settings = _checked(group, handler, options)
+    if not _has_readers(asyncio.get_running_loop()):
+        raise RuntimeError("this event loop has no add_reader; use asyncio.SelectorEventLoop, or rotamq.work")
+    with _signals(settings, signalled := _Flag()):
+        await _run(settings, handler, signalled)
+
+
+class _Flag:
+    """An event without a lock, which a signal's handler may set."""
+
+    raised = False
+
+    def set(self) -> None:
+        self.raised = True
+
+    def is_set(self) -> bool:
+        return self.raised
+
+
+def _signals(settings: Settings, signalled: _Flag) -> contextlib.AbstractContextManager[None]:
+    if settings.stop or threading.current_thread() is not threading.main_thread():
+        return contextlib.nullcontext()
+    return stopped_by_signals(signalled.set)
+
+
+def _new_loop() -> asyncio.AbstractEventLoop:
+    """Paho needs `add_reader`, which the default loop of Windows lacks."""
+    loop = asyncio.new_event_loop()
+    if _has_readers(loop):
+        return loop
+    loop.close()
+    return asyncio.SelectorEventLoop()
+
+
+def _has_readers(loop: asyncio.AbstractEventLoop) -> bool:
+    return type(loop).add_reader is not asyncio.AbstractEventLoop.add_reader
+
+
+def _has_running_loop() -> bool:
+    try:
+        return asyncio.get_running_loop().is_running()
+    except RuntimeError:
+        return False
 
 
 def _checked(group: str, handler: Handler, options: Options) -> Settings:
@@ -46,10 +96,16 @@ def _checked(group: str, handler: Handler, options: Options) -> Settings:
     return Settings(group, options)
 
 
-async def _run(settings: Settings, handler: Handler) -> None:
-    worker = _Worker(settings, Dispatcher(settings, handler))
-    with contextlib.nullcontext() if settings.stop else _stopped_by_signals(worker):
-        await worker.run()
+async def _run(settings: Settings, handler: Handler, signalled: Flag) -> None:
+    worker = _Worker(settings, Dispatcher(settings, handler, settings.stop or signalled))
+    running = asyncio.create_task(worker.run(), name="rotamq-worker")
+    try:
+        await asyncio.shield(running)
+    except asyncio.CancelledError:
+        worker.abandon_jobs()
+        with contextlib.suppress(WorkError):
+            await running
+        raise
 
 
 class _Worker:
@@ -62,9 +118,11 @@ class _Worker:
         self._unfinished: int | None = None
         """The jobs that were running when the drain's time had passed; None until then."""
 
-    def stop(self) -> None:
-        """Only sets a flag, so a signal's handler may call it."""
-        self._dispatcher.stopping = True
+    def abandon_jobs(self) -> None:
+        """A stop without time to finish."""
+        self._dispatcher.stop()
+        self._drain_ends = min(self._drain_ends, self._loop.time())
+        self._continue_drain()
 
     async def run(self) -> None:
         self._timer = self._loop.call_soon(self._tick)
@@ -115,7 +173,7 @@ class _Worker:
         """All brokers are tried before each wait, which is randomised to spread a pool's reconnects."""
         rounds, rest = divmod(failures, len(self._settings.brokers))
         limit = min(_MAX_RECONNECT_SECONDS, 0.1 * 2 ** min(rounds, 20)) if rounds and not rest else 0
-        until = self._loop.time() + random.uniform(limit / 2, limit)
+        until = self._loop.time() + _random.uniform(limit / 2, limit)
         while self._loop.time() < until and not self._dispatcher.stopping:
             await asyncio.sleep(TICK)
 
@@ -125,8 +183,6 @@ class _Worker:
         self._dispatcher.check_deadlines()
         if self._session:
             self._session.tick()
-        if self._settings.stop and self._settings.stop.is_set():
-            self.stop()
         if self._dispatcher.stopping:
             self._continue_drain()
 
@@ -141,29 +197,3 @@ class _Worker:
         # The connection stays until the jobs have stopped, so that no other worker overlaps them.
         if self._session and (not self._session.may_have_jobs() or now >= self._drain_ends + STOP_GRACE):
             self._session.connection.close(Lost("stopped"))
-
-
-_signalled: set[_Worker] = set()
-_previous_handlers: dict[signal.Signals, Any] = {}
-
-
-@contextlib.contextmanager
-def _stopped_by_signals(worker: _Worker) -> Iterator[None]:
-    """A process has one handler for each signal, which all of its workers share."""
-    if threading.current_thread() is not threading.main_thread():
-        raise ValueError("outside the main thread a worker gets no signals; give it stop=threading.Event()")
-
-    def stop_all(*_: object) -> None:
-        for each in _signalled:
-            each.stop()
-
-    if not _signalled:
-        _previous_handlers.update({each: signal.signal(each, stop_all) for each in (signal.SIGTERM, signal.SIGINT)})
-    _signalled.add(worker)
-    try:
-        yield
-    finally:
-        _signalled.remove(worker)
-        if not _signalled:
-            for number, handler in _previous_handlers.items():
-                signal.signal(number, signal.SIG_DFL if handler is None else handler)
