@@ -10,7 +10,10 @@ import java.util.List;
 /** Reads and writes user properties in the encoding of {@code Publish.properties()}. */
 public final class UserProperties {
     private static final byte PAYLOAD_FORMAT = 0x01;
+    private static final byte CORRELATION_DATA = 0x09;
     private static final byte USER_PROPERTY = 0x26;
+    private static final byte[] BYTE_ORDER_MARK = "\uFEFF".getBytes(UTF_8);
+    private static final byte[] NONCHARACTER = "\uFDD0".getBytes(UTF_8);
 
     private UserProperties() {}
 
@@ -92,6 +95,39 @@ public final class UserProperties {
             }
         }
         return Arrays.copyOf(out.array(), out.position());
+    }
+
+    /**
+     * The properties with U+FDD0, which is as long, for each U+FEFF in their strings; the same
+     * array if there is none.
+     */
+    public static byte[] withoutByteOrderMarks(byte[] properties) {
+        byte[] result = properties;
+        for (int at = 0; at < properties.length; at = next(properties, at)) {
+            if (properties[at] != PAYLOAD_FORMAT && properties[at] != CORRELATION_DATA) {
+                result = replaceMarks(properties, at + 1, result);
+            }
+            if (properties[at] == USER_PROPERTY) {
+                result = replaceMarks(properties, skip(properties, at + 1), result);
+            }
+        }
+        return result;
+    }
+
+    /** Copies the properties before the first change, since other receivers share them. */
+    @SuppressWarnings("ReferenceEquality")
+    private static byte[] replaceMarks(byte[] properties, int string, byte[] soFar) {
+        byte[] result = soFar;
+        int size = BYTE_ORDER_MARK.length;
+        int last = skip(properties, string) - size;
+        for (int at = string + Short.BYTES; at <= last; at++) {
+            if (properties[at] == BYTE_ORDER_MARK[0]
+                    && Arrays.equals(properties, at, at + size, BYTE_ORDER_MARK, 0, size)) {
+                result = result == properties ? properties.clone() : result;
+                System.arraycopy(NONCHARACTER, 0, result, at, size);
+            }
+        }
+        return result;
     }
 
     private static boolean hasName(byte[] properties, int at, byte[] name) {
