@@ -35,7 +35,7 @@ suite pool default 0 "the README's pool, while its processes are killed"
 suite cluster rest 1 "etcd, links, and three nodes that fail" "${cluster[@]}" mqtt.js newer-etcd
 suite lint rest 1 "static analysis, format and limits of all code; the site" shellcheck javascript-tools python-tools
 suite workers rest 2 "the runner, the Java library and the examples" \
-    "${cluster[@]}" "${namespaces[@]}" mosquitto postgresql pgbouncer curl mqtt.js python-tools
+    "${cluster[@]}" "${namespaces[@]}" mosquitto postgresql pgbouncer curl mqtt.js python-tools python-frameworks
 suite admin rest 2 "the admin API, the commands and the alerts" "${cluster[@]}" libfaketime curl prometheus
 suite recovery rest 2 "cluster folders, backups and disaster recovery" "${cluster[@]}"
 suite replication rest 2 "Raft groups and replicated brokers" "${cluster[@]}"

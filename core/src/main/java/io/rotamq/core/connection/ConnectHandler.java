@@ -32,6 +32,7 @@ import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ConnectProperties;
 import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.Will;
 import org.jspecify.annotations.Nullable;
 
@@ -391,6 +392,9 @@ public final class ConnectHandler {
                         requested.maximumPacketSize(),
                         aliases,
                         requested.requestProblemInformation());
+        if (requested.userProperties().contains(new UserProperty("rotamq-bom", "replace"))) {
+            client.transport().replaceByteOrderMarks();
+        }
     }
 
     /** A session that is only offered must not keep a worker from emptying a full disk. */

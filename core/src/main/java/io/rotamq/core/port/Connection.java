@@ -29,6 +29,9 @@ public interface Connection {
             int topicAliasMaximum,
             boolean problemInformation);
 
+    /** From now on the properties of a PUBLISH have U+FDD0 in place of U+FEFF. */
+    default void replaceByteOrderMarks() {}
+
     /** Encodes a packet other than PUBLISH; flushed once per loop turn. */
     void send(Packet packet);
 

@@ -14,6 +14,7 @@ import io.rotamq.mqtt.MqttException;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.ProtocolVersion;
 import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.codec.PacketEncoder;
 import io.rotamq.server.net.buffer.BurstAllowance;
 import io.rotamq.server.net.buffer.OutboundMemory;
@@ -65,6 +66,7 @@ final class MqttConnection implements Connection {
     private long counted;
 
     private boolean dirty;
+    private boolean replacesMarks;
 
     /** Set when the bound is exceeded, and cleared at the low-water mark. */
     private boolean full;
@@ -103,6 +105,15 @@ final class MqttConnection implements Connection {
         encoder =
                 new PacketEncoder(
                         version, maximumPacketSize, topicAliasMaximum, problemInformation);
+    }
+
+    @Override
+    public void replaceByteOrderMarks() {
+        replacesMarks = true;
+    }
+
+    private static Publish withoutMarks(Publish publish) {
+        return publish.withProperties(UserProperties.withoutByteOrderMarks(publish.properties()));
     }
 
     private PacketEncoder encoder() {
@@ -187,7 +198,7 @@ final class MqttConnection implements Connection {
             encoder()
                     .publishHead(
                             out,
-                            publish,
+                            replacesMarks ? withoutMarks(publish) : publish,
                             packetId,
                             qos,
                             dup,
