@@ -1,7 +1,9 @@
 package io.rotamq.workers.contract;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.rotamq.access.TestCa;
 import io.rotamq.server.cli.Cli;
@@ -25,10 +27,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** How the packages get in, and what they say if they do not. The runner has tests of its own. */
+/** How the workers get in, and what they say if they do not. */
 @Execution(ExecutionMode.CONCURRENT)
 @ParameterizedClass
-@EnumSource(names = {"PYTHON", "NODE"})
+@EnumSource(names = {"RUNNER", "PYTHON", "NODE"})
 class LoginContractIT {
     private static final String USER = "username=ann password=sesame";
 
@@ -46,6 +48,9 @@ class LoginContractIT {
         new TestCa(directory).issue("client", "/CN=ann");
         UsersFile.set(directory.resolve("users"), "ann", "sesame".getBytes(UTF_8), 1);
         Files.writeString(directory.resolve("password"), "sesame\r\nsecond line\n");
+        Files.writeString(directory.resolve("marked"), "\ufeffsesame\rsecond line");
+        Files.writeString(directory.resolve("empty"), "\nsesame\n");
+        Files.writeString(directory.resolve("latin"), "s\u00e9same", ISO_8859_1);
         broker =
                 BrokerProcess.start(
                         directory.resolve("data"),
@@ -77,6 +82,7 @@ class LoginContractIT {
     @ParameterizedTest
     @CsvSource({
         "broker=mqtt://PLAIN username=ann password-file=../password",
+        "broker=TCP://PLAIN/ username=ann password-file=../marked",
         "broker=SECURE ca-file=../ca.pem cert=../client.pem key=../client.key " + USER
     })
     void worksWithALoginAndWithTls(String options) throws IOException {
@@ -92,8 +98,31 @@ class LoginContractIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "broker=MQTTS://SECURE | TLS failed",
+                "broker=SECURE,ssl://SECURE | TLS failed",
+                "broker=PLAIN username=ann password-file=../empty | is empty, or its first line is",
+                "broker=PLAIN username=ann password-file=../latin | UTF-8",
+                "broker=PLAIN key-password-file=../password | needs"
+            })
+    void allReadAddressesAndPasswordFilesAlike(String options, String cause) throws IOException {
+        // Only the runner tells a bad option from a refusal by its exit status.
+        int status = kind == WorkerKind.RUNNER && !cause.startsWith("TLS") ? 2 : 1;
+        try (ContractWorker worker = start("nobody", options)) {
+            worker.assertExits(status, cause);
+        }
+    }
+
+    private void assumePackage() {
+        assumeFalse(kind == WorkerKind.RUNNER, "the runner has tests of its own");
+    }
+
     @Test
     void takesItsConnectionFromASavedContext() throws IOException {
+        assumePackage();
         ContractGroup group = group();
         Cli saved =
                 Cli.run(
@@ -124,7 +153,6 @@ class LoginContractIT {
                 "broker=PLAIN " + USER + "| there is no durable group",
                 "broker=ADMIN | the answer is not valid MQTT",
                 "broker=PLAIN username=ann password=wrong | user name or password",
-                "broker=mqtts://SECURE | TLS failed",
                 "broker=SECURE ca-file=../ca.pem | TLS failed",
                 "broker=PLAIN concurency=2 | concurency: unknown option; did you mean concurrency?",
                 "broker=PLAIN concurrency=0 | concurrency: 0; allowed: a whole number from 1 to"
@@ -136,6 +164,7 @@ class LoginContractIT {
                 "broker=PLAIN context=none | cannot be read"
             })
     void endsWithTheCauseIfItCannotWork(String options, String cause) throws IOException {
+        assumePackage();
         try (ContractWorker worker = start("nobody", options)) {
             worker.assertExits(1, cause);
         }
@@ -143,6 +172,7 @@ class LoginContractIT {
 
     @Test
     void endsAtAnotherBroker(@TempDir Path data) throws IOException {
+        assumePackage();
         try (Mosquitto other = new Mosquitto(data);
                 ContractWorker worker = start("pool", "broker=127.0.0.1:" + other.port)) {
             worker.assertExits(1, "this broker is not RotaMQ");
@@ -151,6 +181,7 @@ class LoginContractIT {
 
     @Test
     void endsWhenAnotherWorkerTakesItsIdentifier() throws IOException {
+        assumePackage();
         String group = group().name;
         String options = "broker=PLAIN " + USER + " client-id=" + group;
         try (ContractWorker first = start(group, options)) {

@@ -1,5 +1,7 @@
 package io.rotamq.workers.contract;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +16,7 @@ import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.Received;
 import io.rotamq.testkit.TestCluster;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -389,27 +392,57 @@ class WorkerContractIT {
         worker.await("end done");
     }
 
-    /** Paho refuses U+FEFF, which MQTT allows; MQTT.js takes it. */
     @ParameterizedTest
-    @MethodSource(PACKAGES)
-    void aPropertyThatCannotBeDecodedCostsOnlyItsOwnJob(WorkerKind kind) throws IOException {
-        create("--max-attempts=1", "--affinity=none");
+    @EnumSource
+    void anUnusualJobRunsLikeAnyOtherAndHoldsUpNoOtherKey(WorkerKind kind) throws IOException {
+        // A worker that stalled over one job would miss the deadline of the one that it runs.
+        create("--max-attempts=1", "--affinity=none", "--ack-timeout=10s");
         group.publish("a", "hold");
         ContractWorker worker = group.start(kind, "concurrency=3");
         worker.await("start hold 1");
-        group.publish("\ufeff", "done-odd");
-        group.publish("c", "done");
-        TestCluster.eventually().until(() -> !group.jobs().contains("waiting"));
+        PublishPacket crowded = message("b", "done-crowded");
+        for (int i = 0; i < 1_000; i++) {
+            crowded.user("n" + i, "");
+        }
+        try (RawClient device = client("")) {
+            device.publish(crowded);
+            device.publish(message("\ufeff", "done-mark").user("\ufeff", "\ufeff"));
+            device.publish(message("c", "done"));
+        }
 
+        worker.await("end done-crowded", "end done-mark", "end done");
         worker.release("hold");
 
-        worker.await("end hold", "end done");
         group.awaitEmpty();
-        assertThat(worker.events())
-                .containsOnlyOnce("start hold 1")
-                .noneMatch(each -> each.startsWith("cancelled"));
-        assertThat(group.json("groups", "dead-letters", group.name).required("items"))
-                .map(letter -> letter.required("key").asString())
-                .isEqualTo(kind == WorkerKind.NODE ? List.of() : List.of("\ufeff"));
+        assertThat(worker.events()).hasSize(8).contains("end hold");
+        assertThat(worker.process.output()).doesNotContain("trying again");
+    }
+
+    @ParameterizedTest
+    @MethodSource(LANGUAGES)
+    void jsonIsUtf8AndMayBeginWithAByteOrderMark(WorkerKind kind) throws IOException {
+        create("--max-attempts=1");
+        try (RawClient device = client("")) {
+            for (Charset charset : List.of(ISO_8859_1, UTF_16, UTF_8)) {
+                String json = (charset.equals(UTF_8) ? "\ufeff" : "") + "{\"n\": 7, \"\u00e9\": 0}";
+                device.publish(message("a", "").payload(json.getBytes(charset)));
+            }
+        }
+
+        ContractWorker worker = group.start(kind, "until-empty=true");
+
+        worker.assertExits(0, "stopped: 1 done, 2 retried");
+        assertThat(worker.events()).containsOnlyOnce("json 7");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theInnermostCauseOfALongErrorReachesTheBroker(WorkerKind kind) throws IOException {
+        create("--max-attempts=1");
+        group.publish("a", "chained");
+
+        group.start(kind);
+
+        group.awaitDeadLetter("connection refused");
     }
 }

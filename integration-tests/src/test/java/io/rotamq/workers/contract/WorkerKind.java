@@ -21,6 +21,10 @@ import java.util.stream.Stream;
  *       {@code broken} fails every attempt
  *   <li>{@code dead} can never succeed, {@code describe} notes the job's fields, and {@code stop}
  *       stops the worker by a call
+ *   <li>{@code chained} fails with a long error that has a cause
+ *   <li>{@code sleep-MILLIS} takes so long, and {@code block-MILLIS} blocks any event loop
+ *       meanwhile
+ *   <li>a JSON object has its field {@code n} noted, except by the runner, which parses no payload
  * </ul>
  */
 enum WorkerKind {
@@ -36,6 +40,8 @@ enum WorkerKind {
             echo "start $name $JOB_ATTEMPT" >>events
             case $name in
             hold*) until [ -e "$name" ]; do sleep 0.1; done ;;
+            sleep-* | block-*) millis=${name#*-}; sleep "${millis%%-*}e-3" ;;
+            chained*) printf 'cannot store %05000d\\nconnection refused' 0 >&2; exit 1 ;;
             fail*) [ "$JOB_ATTEMPT" -gt 1 ] || exit 1 ;;
             broken*) printf 'no such\\nmeter' >&2; exit 1 ;;
             dead*) echo hopeless >&2; exit 65 ;;
