@@ -9,6 +9,7 @@ import io.rotamq.core.connection.SubscribeHandler;
 import io.rotamq.core.deadletter.DeadLetterPublisher;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.explain.Explainer;
+import io.rotamq.core.job.ConnectionLease;
 import io.rotamq.core.lifecycle.SessionAuthorization;
 import io.rotamq.core.lifecycle.SessionFactory;
 import io.rotamq.core.lifecycle.SessionLifecycle;
@@ -171,7 +172,8 @@ public final class Shard {
                         lifecycle,
                         ports.authenticator(),
                         authorizer,
-                        shared.routes()),
+                        shared.routes(),
+                        () -> node.streams().allNodesHave(ConnectionLease.FEATURE_LEVEL)),
                 new SubscribeHandler(
                         loop, shared.routes(), node.streams(), shared.retained(), node.cluster()),
                 pipeline,

@@ -7,6 +7,7 @@ import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.Session;
+import io.rotamq.core.session.SourceDeliveries;
 import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.ArrayDeque;
@@ -167,8 +168,10 @@ public final class ShardDrain {
                 : worker;
     }
 
+    /** A worker with a lease takes its jobs to another node. */
     private static int unfinished(SessionEntry entry) {
-        return entry.session().sourceDeliveries().unfinished();
+        SourceDeliveries deliveries = entry.session().sourceDeliveries();
+        return deliveries.keepsJobsWithoutConnection() ? 0 : deliveries.unfinished();
     }
 
     /** Disconnects a worker whose jobs are finished, or whose time is up. */

@@ -294,6 +294,11 @@ public final class ClientConnection implements AttachedClient {
         peer.presence.open(then);
     }
 
+    /** After {@link #attach}. */
+    @Nullable String username() {
+        return Objects.requireNonNull(state).identity.username();
+    }
+
     /** Sends the CONNACK, starts deliveries and handles the packets that were held back. */
     void accept(Connack connack, ClientLimits limits, int keepAliveSeconds) {
         Session session = Objects.requireNonNull(state).session();

@@ -25,15 +25,13 @@ import io.rotamq.core.publish.TopicPermissions;
 import io.rotamq.core.ratelimit.SpentRates;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.session.AckHandler;
-import io.rotamq.core.session.ClientLimits;
-import io.rotamq.core.strategy.WorkerCapacity;
-import io.rotamq.core.stream.progress.PartitionProgress;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ConnectProperties;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.Will;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,14 +56,15 @@ public final class ConnectHandler {
             SessionLifecycle sessions,
             Authenticator authenticator,
             Authorizer authorizer,
-            Routes routes) {
+            Routes routes,
+            BooleanSupplier offersLeases) {
         this.loop = loop;
         this.directory = directory;
         this.sessions = sessions;
         this.authenticator = authenticator;
         this.authorizer = authorizer;
         this.refusals = new ConnectRefusals(loop);
-        this.policy = new ConnectPolicy(loop.settings(), routes);
+        this.policy = new ConnectPolicy(loop.settings(), routes, offersLeases);
     }
 
     SpentRates spentRates() {
@@ -473,15 +472,9 @@ public final class ConnectHandler {
 
     private void sendConnack(Connect connect, Connack connack, ClientConnection client) {
         loop.meter().count(Counter.CONNECTS_ACCEPTED);
-        ConnectProperties requested = connect.properties();
         client.accept(
                 connack,
-                new ClientLimits(
-                        requested.receiveMaximum(),
-                        requested.maximumPacketSize(),
-                        connect.version().isV5(),
-                        WorkerCapacity.stated(requested.userProperties()),
-                        PartitionProgress.requested(requested.userProperties())),
+                ConnectPolicy.limits(connect, connack, client.username()),
                 policy.keepAlive(connect));
     }
 }

@@ -2,17 +2,22 @@ package io.rotamq.core.connection;
 
 import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.core.job.ConnectionJobs;
+import io.rotamq.core.job.ConnectionLease;
 import io.rotamq.core.lifecycle.ClusterSessions;
 import io.rotamq.core.lifecycle.ReplaceableSessions;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.publish.ControlCharacterPolicy;
 import io.rotamq.core.route.Routes;
+import io.rotamq.core.session.ClientLimits;
 import io.rotamq.core.session.Session;
+import io.rotamq.core.strategy.WorkerCapacity;
+import io.rotamq.core.stream.progress.PartitionProgress;
 import io.rotamq.mqtt.Auth;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.ConnackProperties;
 import io.rotamq.mqtt.Connect;
+import io.rotamq.mqtt.ConnectProperties;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UserProperty;
@@ -20,6 +25,7 @@ import io.rotamq.mqtt.Will;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +46,10 @@ final class ConnectPolicy {
 
     private final CoreSettings settings;
     private final Routes routes;
+    private final BooleanSupplier offersLeases;
 
-    ConnectPolicy(CoreSettings settings, Routes routes) {
+    ConnectPolicy(CoreSettings settings, Routes routes, BooleanSupplier offersLeases) {
+        this.offersLeases = offersLeases;
         this.routes = routes;
         this.settings = settings;
     }
@@ -86,6 +94,10 @@ final class ConnectPolicy {
                         : checkName(connect.clientId(), protocol);
         if (ofName != null) {
             return ofName;
+        }
+        String ofToken = ConnectionLease.checkToken(connect);
+        if (ofToken != null) {
+            return new Refusal(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, ofToken);
         }
         Will will = connect.will();
         if (clustered && will != null && !ClusterSessions.isRecordable(will)) {
@@ -190,6 +202,20 @@ final class ConnectPolicy {
         return connect.properties().userProperties().contains(EXPLICIT);
     }
 
+    /** What the client has asked for, and has been granted by that CONNACK. */
+    static ClientLimits limits(Connect connect, Connack connack, @Nullable String username) {
+        ConnectProperties requested = connect.properties();
+        boolean leased =
+                connack.properties().details().userProperties().contains(ConnectionLease.GRANTED);
+        return new ClientLimits(
+                requested.receiveMaximum(),
+                requested.maximumPacketSize(),
+                connect.version().isV5(),
+                WorkerCapacity.stated(requested.userProperties())
+                        .withLease(leased ? ConnectionLease.worker(connect, username) : 0),
+                PartitionProgress.requested(requested.userProperties()));
+    }
+
     private Details features(Connect connect, Session session) {
         if (connect.properties().userProperties().isEmpty()) {
             return FEATURES;
@@ -197,6 +223,9 @@ final class ConnectPolicy {
         List<UserProperty> features = new ArrayList<>(FEATURES.userProperties());
         if (settlesAll(connect)) {
             features.add(ALL_GROUPS);
+        }
+        if (ConnectionLease.isRequested(connect) && offersLeases.getAsBoolean()) {
+            features.add(ConnectionLease.GRANTED);
         }
         if (LoginRenewal.isAgreed(connect, session.identity())) {
             features.add(Auth.RENEW_LOGIN);

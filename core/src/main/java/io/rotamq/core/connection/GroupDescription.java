@@ -1,6 +1,7 @@
 package io.rotamq.core.connection;
 
 import io.rotamq.core.choice.RoutingKeyText;
+import io.rotamq.core.job.LeaseRules;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.RoutingKey;
@@ -55,15 +56,13 @@ final class GroupDescription {
 
     private static List<UserProperty> durable(
             SubscriptionDefinition group, RoutingKey key, int sessionWindow) {
-        String order =
-                switch (group.type()) {
-                    case SHARED -> "none";
-                    case KEY_SHARED -> "key";
-                    case FAILOVER, EXCLUSIVE -> "partition";
-                };
-        // With retry-for, no number of attempts tells a worker that it has the last.
-        int attempts = group.get(GroupOption.RETRY_FOR) > 0 ? 0 : group.retry().maximumAttempts();
-        List<UserProperty> all = common("durable", group.type(), order, key, attempts);
+        List<UserProperty> all =
+                common(
+                        "durable",
+                        group.type(),
+                        LeaseRules.orderOf(group),
+                        key,
+                        LeaseRules.lastAttemptOf(group));
         int window = group.get(GroupOption.MAX_INFLIGHT);
         all.add(
                 new UserProperty(

@@ -99,7 +99,7 @@ final class PacketHandler {
      */
     boolean settleEarly(Publish publish) {
         return ConnectionJobs.isSettleTopic(publish.topic())
-                && SourceDeliveries.settle(peer.session(), publish) == null;
+                && SourceDeliveries.settle(peer.session(), publish, loop.clock()) == null;
     }
 
     void confirmSettlement(Publish publish) {
@@ -141,6 +141,9 @@ final class PacketHandler {
         }
         if (JobResult.givesBack(disconnect.details())) {
             AckHandler.returnWithoutCost(peer.session());
+        }
+        if (!disconnect.reasonCode().isError()) {
+            peer.session().sourceDeliveries().release();
         }
         client.disconnected(disconnect.reasonCode());
     }

@@ -187,7 +187,8 @@ final class PublishHandler implements ThrottledPublishers.Throttled {
 
     /** A settlement reaches no subscriber, so it needs no permission. */
     private boolean settle(Publish publish) {
-        ConnectionJobs.Refusal refusal = SourceDeliveries.settle(peer.session(), publish);
+        ConnectionJobs.Refusal refusal =
+                SourceDeliveries.settle(peer.session(), publish, loop.clock());
         if (refusal == null) {
             accepted(publish, Accepted.COMPLETE);
         } else {

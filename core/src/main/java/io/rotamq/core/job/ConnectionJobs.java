@@ -2,6 +2,7 @@ package io.rotamq.core.job;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.core.port.Clock;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UserProperties;
@@ -12,6 +13,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +41,7 @@ public final class ConnectionJobs {
     private static final Refusal TOO_LATE =
             new Refusal(
                     ReasonCode.TOPIC_NAME_INVALID, "the job has timed out and cannot be extended");
-    private static final String PREFIX = "$SYS/settle/";
+    static final String PREFIX = "$SYS/settle/";
     private static final byte[] SETTLE = PROPERTY.getBytes(UTF_8);
     private static final byte[] STREAM_ID_NAME = STREAM_ID.getBytes(UTF_8);
     private static final byte[] ATTEMPT = "attempt".getBytes(UTF_8);
@@ -50,6 +52,10 @@ public final class ConnectionJobs {
     private final Map<TopicName, Job> explicit = new HashMap<>();
     private long sequence;
     private boolean givenBack;
+    private boolean released;
+
+    /** Null unless the connection has one. */
+    private final @Nullable ConnectionLease lease;
 
     /** Null until the connection gets a suspect. */
     private @Nullable HeldJobs held;
@@ -60,7 +66,8 @@ public final class ConnectionJobs {
     /**
      * @param token differs between connections, also across nodes and restarts
      */
-    public ConnectionJobs(long token) {
+    public ConnectionJobs(long token, boolean leased) {
+        lease = leased ? new ConnectionLease() : null;
         prefix = PREFIX + Long.toUnsignedString(token, Character.MAX_RADIX) + "/";
     }
 
@@ -76,16 +83,31 @@ public final class ConnectionJobs {
         return true;
     }
 
+    public @Nullable ConnectionLease lease() {
+        return lease;
+    }
+
+    /** The settle topic that the leader has given a job under a lease. */
+    public static String nameOf(Publish publish) {
+        byte[] properties = publish.properties();
+        return UserProperties.valueAt(properties, UserProperties.lastIndexOf(properties, SETTLE));
+    }
+
     public void add(JobTracker tracker) {
         trackers.removeIf(JobTracker::isFinished);
         trackers.add(tracker);
     }
 
-    /** Applies a worker's settlement; null if it took effect. */
-    public @Nullable Refusal settle(Publish publish) {
+    /** Applies a worker's settlement or heartbeat; null if it took effect. */
+    public @Nullable Refusal settle(Publish publish, Clock clock) {
         Job job = explicit.get(publish.topic());
-        if (job == null) {
+        if (job == null && lease == null) {
             return NO_SUCH_JOB;
+        }
+        if (job == null) {
+            return publish.topic().equals(Heartbeat.TOPIC)
+                    ? heard(Heartbeat.parse(publish.payload(), clock.millis()))
+                    : Objects.requireNonNull(lease).settle(publish);
         }
         return switch (Settlement.of(publish)) {
             case Settlement.Malformed(String reason) ->
@@ -97,6 +119,13 @@ public final class ConnectionJobs {
                 yield null;
             }
         };
+    }
+
+    private @Nullable Refusal heard(@Nullable Heartbeat heartbeat) {
+        if (heartbeat != null) {
+            trackers.forEach(each -> each.heard(heartbeat));
+        }
+        return Objects.requireNonNull(lease).heard(heartbeat);
     }
 
     /** Up to so many unsettled jobs, the longest-running first. */
@@ -113,10 +142,13 @@ public final class ConnectionJobs {
      */
     public int beyondPubacks() {
         return trackers.stream()
-                .flatMap(JobTracker::jobs)
-                .mapToInt(
-                        job -> (job.state == Job.State.ENDED ? 0 : 1) - (job.awaitsPuback ? 1 : 0))
-                .sum();
+                        .flatMap(JobTracker::jobs)
+                        .mapToInt(
+                                job ->
+                                        (job.state == Job.State.ENDED ? 0 : 1)
+                                                - (job.awaitsPuback ? 1 : 0))
+                        .sum()
+                + (lease == null ? 0 : lease.claimed());
     }
 
     /** The broker ends the connection for a timeout, which has been charged already. */
@@ -129,12 +161,22 @@ public final class ConnectionJobs {
         givenBack = true;
     }
 
+    /** The worker has sent DISCONNECT. */
+    public void release() {
+        released = true;
+    }
+
     public void connectionEnded() {
         int running = trackers.stream().mapToInt(JobTracker::running).sum();
         Job suspect = held == null ? null : held.runningSuspect();
         trackers.forEach(each -> each.connectionEnded(running, suspect, givenBack));
         if (held != null) {
             held.returnAll();
+        }
+        if (lease != null && released) {
+            lease.ended(ConnectionLease.End.RELEASED);
+        } else if (lease != null) {
+            lease.ended(givenBack ? ConnectionLease.End.SPARED : ConnectionLease.End.LOST);
         }
     }
 
@@ -152,7 +194,8 @@ public final class ConnectionJobs {
 
     /** Gives a job its settle topic, and returns its message with the properties that say so. */
     Publish register(Job job, Publish publish, JobRules rules) {
-        byte[] topic = (prefix + ++sequence).getBytes(UTF_8);
+        byte[] topic =
+                (job.tracker.hasLease() ? nameOf(publish) : prefix + ++sequence).getBytes(UTF_8);
         job.settleTopic = TopicName.parse(topic);
         explicit.put(job.settleTopic, job);
         byte[] published =

@@ -39,6 +39,9 @@ final class Job implements DeliveryListener {
 
     long extendedAt = NEVER;
 
+    /** When a heartbeat last extended it. */
+    long heardAt = NEVER;
+
     /** The milliseconds granted at {@link #extendedAt}; 0 for the group's timeout. */
     int extension;
 

@@ -14,6 +14,9 @@ public interface JobHost {
 
     JobRules rules();
 
+    /** Whether its jobs come with their settle topics, and their lease keeps their deadlines. */
+    boolean hasLease();
+
     /** Sends a message with a credit that was claimed for it. */
     void send(Publish publish, DeliveryListener listener);
 

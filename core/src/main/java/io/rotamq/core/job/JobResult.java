@@ -20,6 +20,7 @@ public record JobResult(Kind kind, long delay, String detail) {
     private static final String GIVEN_BACK = "given back";
     private static final String REPLAY = "replay from ";
     private static final String AMONG_OTHERS = "other jobs were running";
+    private static final String OVERDUE = "stopped after its deadline";
 
     /** The worker has given the job back without trying it. */
     static JobResult givenBack() {
@@ -39,8 +40,27 @@ public record JobResult(Kind kind, long delay, String detail) {
     }
 
     /** The connection ended with several jobs running, of which this may be the likeliest cause. */
-    static JobResult amongOthers(boolean likeliest) {
+    public static JobResult amongOthers(boolean likeliest) {
         return new JobResult(likeliest ? Kind.LOST : Kind.RETURNED, BACK_OFF, AMONG_OTHERS);
+    }
+
+    /** A job under a lease has missed its deadline, and its handler or its connection has ended. */
+    public static JobResult overdue(boolean lost) {
+        return new JobResult(lost ? Kind.LOST : Kind.RETRY, BACK_OFF, OVERDUE);
+    }
+
+    public boolean isOverdue() {
+        return (kind == Kind.LOST || kind == Kind.RETRY) && detail.equals(OVERDUE);
+    }
+
+    /** Whether the connection has ended, so that the job may still be running. */
+    public boolean isLoss() {
+        return kind == Kind.LOST || kind == Kind.RETURNED || kind == Kind.EVICTED;
+    }
+
+    /** Whether the job is certain not to be sent again. */
+    public boolean isFinal() {
+        return kind == Kind.ACKNOWLEDGED || kind == Kind.DEAD;
     }
 
     /** Whether it is one of the several jobs that were running when the connection ended. */

@@ -23,9 +23,11 @@ public record JobRules(
         boolean explicit,
         boolean ordered,
         boolean sequential,
-        Prefetch prefetch) {
+        Prefetch prefetch,
+        LeaseRules lease) {
 
-    public static final JobRules NONE = new JobRules(0, 0, 0, false, false, false, Prefetch.ALWAYS);
+    public static final JobRules NONE =
+            new JobRules(0, 0, 0, false, false, false, Prefetch.ALWAYS, LeaseRules.NONE);
 
     /** Applies only to a member that has stated its concurrency. */
     public enum Prefetch {
@@ -51,7 +53,7 @@ public record JobRules(
         }
     }
 
-    public static JobRules of(long streamId, SubscriptionDefinition subscription) {
+    public static JobRules of(long streamId, int partitions, SubscriptionDefinition subscription) {
         return new JobRules(
                 streamId,
                 subscription.get(GroupOption.ACK_TIMEOUT),
@@ -60,6 +62,7 @@ public record JobRules(
                 subscription.type() != SubscriptionType.SHARED,
                 subscription.type() == SubscriptionType.FAILOVER
                         || subscription.type() == SubscriptionType.EXCLUSIVE,
-                Prefetch.of(subscription));
+                Prefetch.of(subscription),
+                LeaseRules.of(subscription, partitions));
     }
 }

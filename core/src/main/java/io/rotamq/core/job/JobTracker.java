@@ -8,7 +8,9 @@ import io.rotamq.core.trace.hook.SessionTrace;
 import io.rotamq.core.workload.Silence;
 import io.rotamq.mqtt.Publish;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -99,8 +101,8 @@ public final class JobTracker {
         }
     }
 
-    /** Returns a delivery that was held back, with its credit. */
-    void returnUnsent(JobListener listener) {
+    /** Returns a delivery that is not sent after all, with its credit. */
+    public void returnUnsent(JobListener listener) {
         release();
         host.returnUnsent(listener);
     }
@@ -167,6 +169,21 @@ public final class JobTracker {
         return true;
     }
 
+    boolean hasLease() {
+        return host.hasLease();
+    }
+
+    /** A job that heartbeats keep running is not shown as stuck. */
+    void heard(Heartbeat heartbeat) {
+        Set<String> stopping =
+                heartbeat.stopping().stream().map(JobName::toString).collect(Collectors.toSet());
+        for (Job job = first; job != null; job = job.next) {
+            if (stopping.isEmpty() || !stopping.contains(String.valueOf(job.settleTopic))) {
+                job.heardAt = now();
+            }
+        }
+    }
+
     void evicting() {
         evicting = true;
     }
@@ -179,8 +196,9 @@ public final class JobTracker {
     void connectionEnded(int running, @Nullable Job suspect, boolean givenBack) {
         boolean charges = !givenBack && !evicting && unanswered == null && !host.hasLeft();
         Job blamed = suspect == null ? likeliestCause() : suspect;
+        // Under a lease the job runs on, so it is not given back.
         JobResult uncharged =
-                givenBack
+                givenBack && !hasLease()
                         ? JobResult.givenBack()
                         : (evicting ? Kind.EVICTED : Kind.RETURNED).result();
         for (Job job = first; job != null; job = first) {
@@ -299,9 +317,12 @@ public final class JobTracker {
             polling = true;
             polledAt = now() + unreadMillis;
             loop.schedule(
-                    polledAt + (host.rules().ackTimeout() > 0 ? POLL_MILLIS : SLOW_POLL_MILLIS),
-                    this::poll);
+                    polledAt + (keepsDeadlines() ? POLL_MILLIS : SLOW_POLL_MILLIS), this::poll);
         }
+    }
+
+    private boolean keepsDeadlines() {
+        return host.rules().ackTimeout() > 0 && !hasLease();
     }
 
     private void poll() {
@@ -311,7 +332,7 @@ public final class JobTracker {
             unreadMillis += unread;
         }
         JobRules rules = host.rules();
-        if (rules.ackTimeout() > 0 && first != null && !evicting && !expire(rules, now())) {
+        if (keepsDeadlines() && first != null && !evicting && !expire(rules, now())) {
             host.disconnect("no acknowledgement within " + rules.ackTimeout() + " ms");
         }
         silentMillis = longestSilence(rules, now());
@@ -329,7 +350,12 @@ public final class JobTracker {
             if (job.state == Job.State.RUNNING
                     && (oldest || extended || job.sequence < highestAnswered)) {
                 long elapsed =
-                        now - (extended ? job.extendedAt : Math.max(job.sentAt, restartedAt));
+                        now
+                                - Math.max(
+                                        job.heardAt,
+                                        extended
+                                                ? job.extendedAt
+                                                : Math.max(job.sentAt, restartedAt));
                 long silence =
                         job.settleTopic == null
                                 ? elapsed

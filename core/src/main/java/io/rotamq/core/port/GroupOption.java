@@ -299,6 +299,16 @@ public record GroupOption<T>(
                             How workers report the end of a job. `explicit`: every worker does so by
                             a publish, and MQTT 3 workers are refused.
                             """);
+    public static final GroupOption<Long> LEASE =
+            option("lease", DURABLE, new Millis(24 * HOUR), 15_000L)
+                    .declare(
+                            "Lease",
+                            """
+                            How long a worker keeps its jobs without a connection, as while the
+                            broker restarts. The keys of a worker that has died wait that long. It
+                            applies to `rotamq work`, the packages and other workers that ask for a
+                            lease. 0: jobs go to others as soon as the connection ends.
+                            """);
     public static final GroupOption<Boolean> PAUSED =
             option("paused", CONVERTED, new OptionType.Flag(), false)
                     .declare(

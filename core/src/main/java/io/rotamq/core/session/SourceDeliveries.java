@@ -1,6 +1,7 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.job.ConnectionJobs;
+import io.rotamq.core.job.ConnectionLease;
 import io.rotamq.core.job.ExplicitDeliveries;
 import io.rotamq.core.job.UnsettledJob;
 import io.rotamq.core.port.Clock;
@@ -10,6 +11,7 @@ import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.source.DeliveryListener;
 import io.rotamq.core.source.DeliveryListener.Outcome;
+import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Rendezvous;
@@ -72,6 +74,14 @@ public final class SourceDeliveries {
         }
     }
 
+    /** The same for a reason that is neither the client's fault nor a job's. */
+    public void dismiss(long epoch, ReasonCode code, String reason) {
+        if (session.isOnline() && epoch == session.window().epoch()) {
+            AckHandler.returnWithoutCost(session);
+            port.disconnect(session, code, reason);
+        }
+    }
+
     /**
      * Whether the client has yet to acknowledge a message that the group itself gave to the member.
      */
@@ -106,19 +116,52 @@ public final class SourceDeliveries {
                     new ConnectionJobs(
                             Rendezvous.weight(
                                     Rendezvous.hash(session.clientId()),
-                                    clock.wallMillis() << Short.SIZE ^ epoch));
+                                    clock.wallMillis() << Short.SIZE ^ epoch),
+                            hasLease());
         }
         return outbox.jobs;
     }
 
+    /** Whether its group gives the worker's lease any time. */
+    public boolean keepsJobsWithoutConnection() {
+        ConnectionLease lease = outbox.jobs == null ? null : outbox.jobs.lease();
+        return lease != null && lease.outlastsConnection();
+    }
+
+    /** Whether the connection has been granted a lease. Any thread. */
+    public boolean hasLease() {
+        ConnectionDetails connection = session.connectionDetails();
+        return connection != null && connection.capacity().lease() != 0;
+    }
+
+    /** Sends the answer to a heartbeat, on the connection of that epoch. */
+    public void answer(long epoch, Publish answer) {
+        Connection to = sender.connection();
+        int[] none = {};
+        if (to != null && epoch == session.window().epoch() && to.fits(answer, 0, -1, none)) {
+            to.publish(answer, 0, 0, false, false, -1, none);
+        }
+    }
+
+    /** The client has sent DISCONNECT. */
+    public void release() {
+        if (outbox.jobs != null) {
+            outbox.jobs.release();
+        }
+    }
+
     /** Applies what the client has published to a settle topic; null if it took effect. */
-    public static ConnectionJobs.@Nullable Refusal settle(Session session, Publish publish) {
+    public static ConnectionJobs.@Nullable Refusal settle(
+            Session session, Publish publish, Clock clock) {
         ExplicitDeliveries plain = session.outbox.sender.explicit;
         if (plain != null && plain.isUnsettled(publish.topic())) {
             return plain.settle(publish);
         }
         ConnectionJobs jobs = session.outbox.jobs;
-        return jobs == null ? ConnectionJobs.NO_SUCH_JOB : jobs.settle(publish);
+        if (jobs == null && session.sourceDeliveries().hasLease()) {
+            jobs = session.sourceDeliveries().jobs(session.window().epoch(), clock);
+        }
+        return jobs == null ? ConnectionJobs.NO_SUCH_JOB : jobs.settle(publish, clock);
     }
 
     /**

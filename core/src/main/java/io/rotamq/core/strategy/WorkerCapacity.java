@@ -8,9 +8,18 @@ import java.util.List;
  *
  * @param concurrency how many it runs at once; 0 if it does not say
  * @param prefetch how many more it asks to hold ready
+ * @param lease names its process if it has been granted a lease; otherwise 0
  */
-public record WorkerCapacity(int concurrency, int prefetch) {
+public record WorkerCapacity(int concurrency, int prefetch, long lease) {
     public static final WorkerCapacity UNSTATED = new WorkerCapacity(0, 0);
+
+    public WorkerCapacity(int concurrency, int prefetch) {
+        this(concurrency, prefetch, 0);
+    }
+
+    public WorkerCapacity withLease(long worker) {
+        return worker == 0 ? this : new WorkerCapacity(concurrency, prefetch, worker);
+    }
 
     /** A property without a valid number counts as absent. */
     public static WorkerCapacity stated(List<UserProperty> properties) {

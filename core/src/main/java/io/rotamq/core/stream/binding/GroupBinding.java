@@ -10,6 +10,8 @@ import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.dispatch.ConsumerGroup;
 import io.rotamq.core.stream.dispatch.StreamConsumer;
 import io.rotamq.core.stream.idle.WorkerActivity;
+import io.rotamq.core.stream.lease.LeaseLeader;
+import io.rotamq.core.stream.lease.LocalLeases;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -46,6 +48,7 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
     private final SubscriptionFilter filter;
     private final EventLoop loop;
     private final AtomicBoolean changed = new AtomicBoolean(true);
+    private final LocalLeases leases = new LocalLeases();
     private volatile @Nullable Runnable wake;
     private volatile JobRules rules = JobRules.NONE;
 
@@ -136,7 +139,10 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
         expel(
                 host,
                 filter,
-                member -> rules.explicit() || member.grant().explicitSettlement(),
+                member ->
+                        rules.explicit()
+                                || member.grant().explicitSettlement()
+                                || ((Session) member.recipient()).sourceDeliveries().hasLease(),
                 "the group is no longer durable, so it has no explicit settlement");
     }
 
@@ -179,15 +185,7 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
             }
             for (Member member : members.stream().filter(each -> !hasQos0(each)).toList()) {
                 MemberConsumer known = connected.get(member);
-                next.put(
-                        member,
-                        known != null && known.isCurrent()
-                                ? known
-                                : new MemberConsumer(
-                                        member,
-                                        () -> rules,
-                                        loop,
-                                        host.loop(member.recipient().shard())));
+                next.put(member, known != null && known.isCurrent() ? known : consumerOf(member));
             }
             connected = next;
             next.values().forEach(MemberConsumer::refresh);
@@ -195,10 +193,32 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
             consumers =
                     next.values().stream()
                             .filter(each -> each.isExplicit() || !rules.explicit())
+                            .filter(MemberConsumer::takesJobs)
                             .map(StreamConsumer.class::cast)
                             .toList();
         }
         return consumers;
+    }
+
+    private MemberConsumer consumerOf(Member member) {
+        MemberConsumer consumer =
+                new MemberConsumer(
+                        member, () -> rules, loop, host.loop(member.recipient().shard()));
+        consumer.attachLease(this);
+        return consumer;
+    }
+
+    SubscriptionFilter filter() {
+        return filter;
+    }
+
+    public LocalLeases leases() {
+        return leases;
+    }
+
+    @Override
+    public void onLeaseReport(LeaseLeader leader) {
+        leases.reportTo(report -> leader.receive(report, _ -> true, leases::confirmed));
     }
 
     /** Such a member has subscribed before the group was durable, and could finish no job. */

@@ -2,8 +2,10 @@ package io.rotamq.core.stream.binding;
 
 import io.rotamq.core.flow.Window;
 import io.rotamq.core.job.ConnectionJobs;
+import io.rotamq.core.job.ConnectionLease;
 import io.rotamq.core.job.JobHost;
 import io.rotamq.core.job.JobListener;
+import io.rotamq.core.job.JobName;
 import io.rotamq.core.job.JobResult;
 import io.rotamq.core.job.JobRules;
 import io.rotamq.core.job.JobTracker;
@@ -19,10 +21,14 @@ import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.dispatch.StreamConsumer;
 import io.rotamq.core.stream.idle.WorkerActivity;
+import io.rotamq.core.stream.lease.LeaseId;
+import io.rotamq.core.stream.lease.WorkerLease;
 import io.rotamq.core.trace.hook.SessionTrace;
 import io.rotamq.core.workload.ConsumerLoad;
 import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.TopicName;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -35,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLoad {
     /** Waiting behind shorter jobs costs too little to advise on. */
     private static final long SLOW_JOB_MICROS = 20_000;
+
+    /** How long a worker that has asked for a lease may take to send its first heartbeat. */
+    private static final long CLAIM_MILLIS = 30_000;
 
     private final Member member;
     private final Session session;
@@ -59,6 +68,9 @@ public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLo
 
     private long claimedAtSample;
 
+    /** Null unless the connection has a lease. */
+    private @Nullable MemberLease leased;
+
     MemberConsumer(
             Member member, Supplier<JobRules> rules, EventLoop streamLoop, EventLoop sessionLoop) {
         this.rules = rules;
@@ -73,6 +85,83 @@ public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLo
         this.checkpointName = connection == null ? null : connection.checkpointName();
         this.streamLoop = streamLoop;
         this.sessionLoop = sessionLoop;
+    }
+
+    /** Follows the connection's heartbeats, if it has a lease. */
+    void attachLease(GroupBinding group) {
+        if (connection == null || !hasLease()) {
+            return;
+        }
+        MemberLease lease = new MemberLease(this, connection.capacity(), group, streamLoop);
+        leased = lease;
+        sessionLoop.execute(
+                () -> {
+                    ConnectionJobs jobs = deliveries.jobs(epoch, sessionLoop.clock());
+                    ConnectionLease on = jobs == null ? null : jobs.lease();
+                    if (on != null && !on.attach(lease)) {
+                        deliveries.expel(
+                                group.filter(),
+                                "a connection with a lease joins only one durable group");
+                    } else if (on != null) {
+                        sessionLoop.schedule(
+                                sessionLoop.now() + CLAIM_MILLIS, () -> requireClaim(on));
+                    }
+                });
+    }
+
+    private void requireClaim(ConnectionLease lease) {
+        if (!lease.hasClaimed() && !member.hasLeft()) {
+            deliveries.dismiss(
+                    epoch,
+                    ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+                    "a worker that asks for a lease gets jobs only after its first heartbeat");
+        }
+    }
+
+    void dismiss(String reason) {
+        sessionLoop.execute(() -> deliveries.dismiss(epoch, ReasonCode.SERVER_BUSY, reason));
+    }
+
+    @Override
+    public boolean hasLease() {
+        return connection != null && connection.capacity().lease() != 0;
+    }
+
+    private @Nullable WorkerLease workerLease() {
+        return leased == null ? null : leased.lease();
+    }
+
+    @Override
+    public @Nullable LeaseId lease() {
+        WorkerLease lease = workerLease();
+        return lease == null ? null : lease.id();
+    }
+
+    /** A worker with a lease takes none before its claim. */
+    boolean takesJobs() {
+        WorkerLease lease = workerLease();
+        return lease == null ? !hasLease() : lease.takesJobs();
+    }
+
+    void answer(Publish answer) {
+        onSessionShard(() -> deliveries.answer(epoch, answer));
+    }
+
+    private void onSessionShard(Runnable action) {
+        if (isLocal()) {
+            action.run();
+        } else {
+            sessionLoop.execute(action);
+        }
+    }
+
+    /** Keeps the order with the results of jobs. */
+    void onStreamShard(Runnable action) {
+        if (isLocal()) {
+            action.run();
+        } else {
+            streamLoop.execute(action);
+        }
     }
 
     @Override
@@ -95,7 +184,7 @@ public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLo
     public boolean isExplicit() {
         return connection != null
                 && connection.mqtt5()
-                && (rules().explicit() || member.grant().explicitSettlement());
+                && (rules().explicit() || hasLease() || member.grant().explicitSettlement());
     }
 
     /** Takes up the member's key filter, and a {@code max-inflight} above its window's size. */
@@ -132,7 +221,9 @@ public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLo
 
     @Override
     public int unsettled() {
-        return (int) (claimed.getOpaque() - tracker.released());
+        WorkerLease lease = workerLease();
+        return (int) (claimed.getOpaque() - tracker.released())
+                + (lease == null ? 0 : lease.claimed());
     }
 
     @Override
@@ -183,6 +274,19 @@ public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLo
 
     @Override
     public void deliver(int partition, Publish publish, JobListener listener) {
+        WorkerLease lease = workerLease();
+        if (lease == null) {
+            pass(publish, listener);
+        } else {
+            lease.deliver(
+                    Objects.requireNonNull(JobName.parse(ConnectionJobs.nameOf(publish))),
+                    listener,
+                    each -> pass(publish, each),
+                    each -> onSessionShard(() -> tracker.returnUnsent(each)));
+        }
+    }
+
+    private void pass(Publish publish, JobListener listener) {
         if (isLocal()) {
             start(publish, listener);
         } else {
@@ -193,7 +297,7 @@ public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLo
     private void start(Publish publish, JobListener listener) {
         ConnectionJobs jobs = deliveries.jobs(epoch, sessionLoop.clock());
         if (jobs == null || member.hasLeft()) {
-            returnUnsent(listener);
+            tracker.returnUnsent(listener);
         } else {
             tracker.start(jobs, publish, listener, isExplicit());
         }

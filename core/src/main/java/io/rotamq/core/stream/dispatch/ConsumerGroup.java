@@ -2,6 +2,7 @@ package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.job.JobRules;
 import io.rotamq.core.stream.idle.WorkerActivity;
+import io.rotamq.core.stream.lease.LeaseLeader;
 import io.rotamq.core.stream.pace.Pace;
 import io.rotamq.core.stream.peer.PeerMessage.Attempt;
 import io.rotamq.core.stream.peer.PeerMessage.AttemptResult;
@@ -74,4 +75,12 @@ public interface ConsumerGroup {
 
     /** Reports the active consumer of each partition; empty without consumers. */
     default void assigned(List<String> clientIds) {}
+
+    /** Sets what takes the reports of the workers' leases. */
+    void onLeaseReport(LeaseLeader leader);
+
+    /** Whether another node may become the leader of a partition. */
+    default boolean hasOtherLeaders() {
+        return false;
+    }
 }

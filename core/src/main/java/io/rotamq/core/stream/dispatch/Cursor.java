@@ -1,16 +1,20 @@
 package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.port.Log;
+import io.rotamq.core.stream.lease.PartitionLeases;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.log.PurgedRecords;
 import io.rotamq.core.stream.log.SparseOffsets;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Position;
+import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.parking.UnfinishedOffsets;
 import io.rotamq.core.stream.progress.PartitionProgress;
 import java.nio.ByteBuffer;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
@@ -26,10 +30,14 @@ import java.util.function.LongConsumer;
 final class Cursor implements PartitionProgress.Position {
     private static final byte VERSION = 1;
 
+    /** Has leases before the rest. Written only if there are any. */
+    private static final byte WITH_LEASES = 2;
+
     /** Beyond so many, only the row of a delayed job has its attempts. */
     private static final int MAX_DELAYED_ATTEMPTS = 1_024;
 
     final UnfinishedOffsets unacknowledged = new UnfinishedOffsets();
+    final PartitionLeases leases;
     private final TreeMap<Long, Attempts> attempts = new TreeMap<>();
 
     /**
@@ -47,11 +55,16 @@ final class Cursor implements PartitionProgress.Position {
     private final Set<Long> withheld = new HashSet<>();
 
     /**
-     * The offsets that were in flight when a leader resigned, until their result is known. Each is
-     * stored as an entry of {@link #attempts} with its bits inverted, which earlier releases never
-     * look up.
+     * The offsets that were in flight without a lease when a leader resigned. Each is stored as an
+     * entry of {@link #attempts} with its bits inverted, which earlier releases never look up.
      */
     private final NavigableSet<Long> handedOver = new TreeSet<>();
+
+    /**
+     * By key, an offset that an earlier leader has sent. It had finished the key's earlier jobs,
+     * although a crash may have lost that.
+     */
+    private final Map<String, Long> finishedBefore = new HashMap<>();
 
     /** The first offset that was never read. */
     private long next;
@@ -73,6 +86,11 @@ final class Cursor implements PartitionProgress.Position {
     }
 
     Cursor(long start) {
+        this(start, new PartitionLeases());
+    }
+
+    Cursor(long start, PartitionLeases leases) {
+        this.leases = leases;
         next = start;
     }
 
@@ -107,11 +125,14 @@ final class Cursor implements PartitionProgress.Position {
         withheld.forEach(delayed::remove);
         withheld.clear();
         handedOver.clear();
+        finishedBefore.clear();
+        leases.voidNames();
     }
 
     /** Makes everything from this offset on unread, to be stored and loaded again. */
     void unreadFrom(long offset) {
         unacknowledged.removeFromLog(offset);
+        leases.voidNames();
         next = offset;
     }
 
@@ -146,7 +167,6 @@ final class Cursor implements PartitionProgress.Position {
     private void forget(long offset) {
         if (delayed.remove(offset)) {
             withheld.remove(offset);
-            handedOver.remove(offset);
         }
         if (!attempts.isEmpty()) {
             attempts.remove(offset);
@@ -205,21 +225,44 @@ final class Cursor implements PartitionProgress.Position {
         revision++;
     }
 
-    /** Withholds what an earlier leader has handed over; before a dispatcher begins. */
-    void withholdHandedOver() {
-        handedOver.removeIf(offset -> !isUnacknowledged(offset));
-        handedOver.forEach(this::withhold);
+    /** The unfinished offsets that an earlier leader has handed over, once. */
+    List<Long> takeHandedOver() {
+        List<Long> open = handedOver.stream().filter(this::isUnacknowledged).toList();
+        revision += handedOver.size();
+        handedOver.clear();
+        return open;
     }
 
-    /** A view, in ascending order. */
-    Set<Long> handedOver() {
-        return Collections.unmodifiableSet(handedOver);
+    /** An earlier leader has read that far. The dispatcher reads those offsets again. */
+    void readThrough(long offset) {
+        while (next <= offset) {
+            unacknowledged.add(next++);
+        }
     }
 
-    /** The attempt at that offset has ended. It stays withheld. */
-    void endHandOver(long offset) {
-        handedOver.remove(offset);
-        revision++;
+    /** An earlier leader has sent that attempt, so those before it have ended. */
+    void attemptBegan(long offset, int attempt) {
+        Attempts known = attempts(offset);
+        if (known.deliveries() < attempt - 1) {
+            attempts.put(offset, new Attempts(attempt - 1, known.failures()));
+            revision++;
+        }
+    }
+
+    /** Notes that the earlier jobs of the record's key are finished. */
+    void finishBefore(StreamRecord record) {
+        finishedBefore.merge(record.key(), record.offset(), Math::max);
+    }
+
+    /** Whether a record that is being read precedes one given to {@link #finishBefore}. */
+    boolean wasFinished(StreamRecord record) {
+        if (finishedBefore.isEmpty()) {
+            return false;
+        }
+        if (scan == next) {
+            finishedBefore.clear();
+        }
+        return record.offset() < finishedBefore.getOrDefault(record.key(), -1L);
     }
 
     /** Undoes {@link #withhold}. */
@@ -336,17 +379,20 @@ final class Cursor implements PartitionProgress.Position {
 
     /** Rises with every change that is worth saving. */
     long revision() {
-        return revision + unacknowledged.revision();
+        return revision + unacknowledged.revision() + leases.revision();
     }
 
     byte[] encode() {
+        byte[] leased = leases.encode();
         ByteBuffer out =
                 ByteBuffer.allocate(
                         1
+                                + leased.length
                                 + Long.BYTES
                                 + unacknowledged.encodedSize()
                                 + (attempts.size() + handedOver.size()) * 2 * Long.BYTES);
-        unacknowledged.writeTo(out.put(VERSION).putLong(next));
+        unacknowledged.writeTo(
+                out.put(leased.length == 0 ? VERSION : WITH_LEASES).put(leased).putLong(next));
         attempts.forEach(
                 (offset, each) ->
                         out.putLong(offset).putInt(each.deliveries()).putInt(each.failures()));
@@ -360,10 +406,14 @@ final class Cursor implements PartitionProgress.Position {
      */
     static Cursor decode(Log.Cursor saved) {
         ByteBuffer in = ByteBuffer.wrap(saved.state());
-        if (!in.hasRemaining() || in.get() != VERSION) {
+        byte version = in.hasRemaining() ? in.get() : 0;
+        PartitionLeases leases = new PartitionLeases();
+        if (version == WITH_LEASES) {
+            leases.readFrom(in);
+        } else if (version != VERSION) {
             return new Cursor(saved.position());
         }
-        Cursor cursor = new Cursor(in.getLong());
+        Cursor cursor = new Cursor(in.getLong(), leases);
         cursor.unacknowledged.readFrom(in);
         while (in.hasRemaining()) {
             long offset = in.getLong();

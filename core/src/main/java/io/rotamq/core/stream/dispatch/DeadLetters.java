@@ -75,10 +75,10 @@ public final class DeadLetters {
             Failure failure,
             @Nullable FailedAttempt last,
             Runnable finished) {
-        dispatcher.givingUp++;
+        dispatcher.givingUp.add(offset);
         Runnable ended =
                 () -> {
-                    dispatcher.givingUp--;
+                    dispatcher.givingUp.remove(offset);
                     finished.run();
                 };
         context.loop.execute(() -> load(new Job(dispatcher, offset, failure, last, ended)));

@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.dispatch;
 
-import io.rotamq.core.job.JobRules;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.Log;
@@ -31,6 +30,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,8 +47,7 @@ public final class DurableSubscription {
     private final ConsumerGroup group;
     private final InFlight deliveries;
     private final DeadLetters deadLetters;
-    private final HandedOverJobs handedOver;
-    private final long streamId;
+
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
     /** By partition; null where it is not open on this node. */
@@ -73,11 +73,10 @@ public final class DurableSubscription {
                         stream, definition, group, loop, parking, counts, this::wake);
         this.byPartition = new PartitionDispatcher[stream.partitions()];
         this.group = group;
-        this.streamId = stream.id();
-        group.configure(JobRules.of(streamId, definition));
+
+        group.configure(context.rules());
         this.deadLetters = new DeadLetters(context, sink);
         this.deliveries = new InFlight(context, deadLetters, this::replayForWorker);
-        this.handedOver = new HandedOverJobs(context, deliveries, deadLetters);
     }
 
     public SubscriptionDefinition definition() {
@@ -92,7 +91,9 @@ public final class DurableSubscription {
      */
     public void open(Partition partition, Position start, Callback<Long> then) {
         group.onChange(context.wake);
-        group.onResult(each -> handedOver.ended(byPartition[each.attempt().partition()], each));
+        group.onResult(
+                each -> withClaims(at -> at == each.attempt().partition(), it -> it.ended(each)));
+        group.onLeaseReport((report, at, reply) -> withClaims(at, it -> it.receive(report, reply)));
         context.pace.onPermit(context.wake);
         context.pace.configure(context.options());
         Runnable retry = () -> open(partition, start, Callback.of(_ -> {}, context::storageFailed));
@@ -126,6 +127,14 @@ public final class DurableSubscription {
                         }));
     }
 
+    private void withClaims(IntPredicate partitions, Consumer<PartitionClaims> action) {
+        for (PartitionDispatcher each : dispatchers) {
+            if (partitions.test(each.reader.partition.index())) {
+                action.accept(each.claims);
+            }
+        }
+    }
+
     /** Stops serving a partition, without saving. */
     public void detach(Partition partition) {
         PartitionDispatcher old = find(partition);
@@ -133,7 +142,7 @@ public final class DurableSubscription {
             old.close();
             dispatchers.remove(old);
             byPartition[partition.index()] = null;
-            reportMemory();
+            JobStatistics.reportMemory(context, dispatchers);
         }
     }
 
@@ -144,8 +153,8 @@ public final class DurableSubscription {
     }
 
     private PartitionDispatcher install(PartitionReader reader) {
+        holdKeys(reader.partition, each -> each.lease != null);
         detach(reader.partition);
-        reader.cursor.withholdHandedOver();
         Runnable fetched =
                 () -> {
                     firstTurn = reader.partition.index();
@@ -161,8 +170,9 @@ public final class DurableSubscription {
         reader.delays.deliverTo(dispatcher);
         reader.followPurges();
         reader.followTrim();
+        dispatcher.claims.start();
         dispatcher.rebalance();
-        handedOver.releaseAbandoned(dispatcher);
+        dispatcher.claims.refresh();
         wake();
         return dispatcher;
     }
@@ -172,7 +182,7 @@ public final class DurableSubscription {
         boolean retyped = definition.type() != context.definition().type();
         context.define(definition);
         context.pace.configure(context.options());
-        group.configure(JobRules.of(streamId, definition));
+        group.configure(context.rules());
         if (retyped) {
             for (PartitionDispatcher old : List.copyOf(dispatchers)) {
                 old.reader.cursor.rewind();
@@ -225,9 +235,7 @@ public final class DurableSubscription {
 
     /** Retention waits while the partition is detached. It is opened again whatever happens. */
     private void replay(PartitionReader reader, long from, Callback<Long> then) {
-        deliveries.stream()
-                .filter(each -> each.dispatcher.equals(find(reader.partition)))
-                .forEach(context.beforeReplay::add);
+        holdKeys(reader.partition, _ -> true);
         detach(reader.partition);
         Consumer<Callback<Long>> reopen =
                 opened -> {
@@ -241,13 +249,22 @@ public final class DurableSubscription {
                         problem -> reopen.accept(then.after(_ -> then.failed(problem)))));
     }
 
+    private void holdKeys(Partition partition, Predicate<RecordDelivery> which) {
+        deliveries.stream()
+                .filter(which.and(each -> each.dispatcher.equals(find(partition))))
+                .forEach(context.beforeReplay::add);
+    }
+
     private PartitionReader readerOf(Partition partition) {
         return Objects.requireNonNull(find(partition)).reader;
     }
 
     private PartitionReader restart(PartitionReader earlier, long from) {
         long next = Math.max(from, earlier.partition.start());
-        PartitionReader reader = new PartitionReader(context, earlier.partition, new Cursor(next));
+        earlier.cursor.leases.voidNames();
+        PartitionReader reader =
+                new PartitionReader(
+                        context, earlier.partition, new Cursor(next, earlier.cursor.leases));
         reader.parked.replace(earlier.parked, from, next);
         reader.delays.replace(earlier.delays);
         reader.progress.replace(earlier.progress);
@@ -292,7 +309,7 @@ public final class DurableSubscription {
         for (int i = 0; i < count; i++) {
             int index = (firstTurn + i) % count;
             PartitionDispatcher each = byPartition[index];
-            if (each != null && group.mayDispatch(index)) {
+            if (each != null && group.mayDispatch(index) && each.claims.isReady()) {
                 turns.add(each);
             }
         }
@@ -317,7 +334,7 @@ public final class DurableSubscription {
     private void refreshConsumers() {
         if (context.consumers.update(group)) {
             dispatchers.forEach(PartitionDispatcher::rebalance);
-            dispatchers.forEach(handedOver::releaseAbandoned);
+            dispatchers.forEach(each -> each.claims.refresh());
         }
     }
 
@@ -330,8 +347,9 @@ public final class DurableSubscription {
             dispatchers.forEach(PartitionDispatcher::rebalance);
             wake();
         }
+        dispatchers.forEach(each -> each.claims.tick());
         dispatchers.forEach(each -> each.reader.tick());
-        reportMemory();
+        JobStatistics.reportMemory(context, dispatchers);
         long room = context.memory.parkingRoom(context.parking.limits().parkedJobs());
         for (PartitionDispatcher each : dispatchers) {
             each.reader.parkIfDue(room);
@@ -340,18 +358,6 @@ public final class DurableSubscription {
         if (context.turnBudget.refill(context.now) || awaitsBacklog) {
             wake();
         }
-    }
-
-    private void reportMemory() {
-        long cursorBytes = 0;
-        long parked = 0;
-        long givenUp = 0;
-        for (PartitionDispatcher each : dispatchers) {
-            cursorBytes += each.reader.cursor.offsetBytes();
-            parked += each.reader.cursor.parked();
-            givenUp += each.reader.failing.givenUp().size();
-        }
-        context.memory.report(dispatchers.size(), cursorBytes, parked, givenUp);
     }
 
     /**
@@ -387,12 +393,12 @@ public final class DurableSubscription {
     /** Whether a dead letter of that partition is on its way. */
     public boolean isGivingUp(Partition partition) {
         PartitionDispatcher dispatcher = find(partition);
-        return dispatcher != null && dispatcher.givingUp > 0;
+        return dispatcher != null && !dispatcher.givingUp.isEmpty();
     }
 
     /** Leaves the jobs in flight to the next leader; the last save follows. */
     public void handOver(Partition partition) {
-        handedOver.handOver(find(partition));
+        Optional.ofNullable(find(partition)).ifPresent(each -> each.claims.handOver());
     }
 
     /** The first offset that it may read soon; the end if it is not delivering. */
@@ -467,7 +473,7 @@ public final class DurableSubscription {
         dispatchers.forEach(PartitionDispatcher::close);
         dispatchers.clear();
         Arrays.fill(byPartition, null);
-        reportMemory();
+        JobStatistics.reportMemory(context, dispatchers);
     }
 
     public void save(Partition partition, Callback<Long> then) {

@@ -15,6 +15,7 @@ import io.rotamq.core.retry.Suspicion;
 import io.rotamq.core.stream.failure.FailureRun;
 import io.rotamq.core.stream.keys.KeyQueue;
 import io.rotamq.core.stream.keys.RetryRule;
+import io.rotamq.core.stream.lease.LeaseId;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.Objects;
@@ -79,6 +80,31 @@ final class InFlight {
     }
 
     void ended(RecordDelivery delivery, JobResult result) {
+        LeaseId lease = delivery.lease;
+        PartitionDispatcher dispatcher = delivery.dispatcher;
+        if (lease == null) {
+            conclude(delivery, result);
+        } else if (!delivery.ended) {
+            if (result.isLoss()
+                    && !dispatcher.isClosed()
+                    && dispatcher.reader.cursor.leases.contains(lease.worker())) {
+                delivery.lost(result);
+            } else {
+                conclude(delivery, result);
+            }
+        }
+    }
+
+    /** Ends the deliveries of a closed dispatcher for which no connection will. */
+    void abandon(PartitionDispatcher closed) {
+        stream()
+                .filter(each -> each.dispatcher.equals(closed) && each.detached)
+                .toList()
+                .forEach(this::end);
+    }
+
+    /** Takes the result of a job that is not running any more. */
+    void conclude(RecordDelivery delivery, JobResult result) {
         JobResult.Kind kind = result.kind();
         ConsumerState consumer = delivery.consumer;
         consumer.silent =
@@ -90,6 +116,14 @@ final class InFlight {
         }
         if (kind.isAnswer()) {
             delivery.dispatcher.reader.cursor.setSuspect(delivery.offset, false);
+        }
+        if (delivery.lease != null && !result.isFinal()) {
+            delivery.dispatcher.endRound();
+        }
+        if (result.isOverdue()) {
+            context.count(SubscriptionCounter.TIMED_OUT);
+            fail(delivery, FailureReason.ACK_TIMEOUT, result);
+            return;
         }
         switch (kind) {
             case ACKNOWLEDGED -> acknowledged(delivery);
@@ -122,7 +156,9 @@ final class InFlight {
         delivery.consumer.failing = false;
         delivery.dispatcher.reader.progress.done(
                 delivery.offset,
-                delivery.key == null ? "" : delivery.key.key,
+                context.definition().type() == SubscriptionType.KEY_SHARED
+                        ? Objects.requireNonNull(delivery.keyText())
+                        : "",
                 delivery.consumer.consumer.checkpointName());
         delivery.dispatcher.finish(delivery);
     }
@@ -157,7 +193,7 @@ final class InFlight {
         ConsumerState consumer = delivery.consumer;
         PartitionDispatcher dispatcher = delivery.dispatcher;
         boolean likeliest = result.kind() == JobResult.Kind.LOST;
-        consumer.lost = true;
+        consumer.lost |= delivery.lease == null;
         if ((likeliest || result.isAmongOthers()) && dispatcher.isRetained(delivery.offset)) {
             dispatcher.reader.cursor.setSuspect(delivery.offset, true);
         }
@@ -165,7 +201,7 @@ final class InFlight {
         boolean uncertain =
                 result.isAmongOthers()
                         && dispatcher.suspicion(delivery.offset) == Suspicion.LAST_ATTEMPT;
-        if (likeliest && !uncertain && !consumer.charged) {
+        if (likeliest && !uncertain && (!consumer.charged || delivery.lease != null)) {
             consumer.charged = true;
             fail(delivery, FailureReason.DISCONNECTED, result);
             return;
@@ -197,6 +233,8 @@ final class InFlight {
         } else if (result.isGivenBack()) {
             DispatchTrace.returned(delivery, "returned");
             delivery.dispatcher.retries.releaseAfter(delivery, Math.max(0, result.delay()));
+        } else if (delivery.isAdopted()) {
+            delivery.dispatcher.release(delivery);
         } else {
             context.retract(SubscriptionCounter.DELIVERED);
             if (delivery.dispatcher.reader.cursor.attempts(delivery.offset).deliveries() > 0) {
@@ -263,7 +301,10 @@ final class InFlight {
         }
         FailureRun run =
                 dispatcher.reader.failing.add(
-                        delivery.offset, attempt, failures, delivery.lastSuccess);
+                        delivery.offset,
+                        attempt,
+                        failures,
+                        delivery.isAdopted() ? attempt.time() : delivery.lastSuccess);
         if (failures >= NOTABLE_FAILURES) {
             context.loop
                     .meter()
@@ -281,6 +322,9 @@ final class InFlight {
 
     /** A retry avoids the worker that has failed the job, unless it may still be running there. */
     private static void routeRetry(RecordDelivery delivery) {
+        if (delivery.isAdopted()) {
+            return;
+        }
         RetryRule overdue = delivery.dispatcher.retries.ruleOfOverdue(delivery.offset);
         delivery.dispatcher.failed(
                 delivery,
@@ -294,11 +338,7 @@ final class InFlight {
             Cursor.Attempts attempts,
             FailureReason reason,
             JobResult result) {
-        return attempt(delivery.consumer.consumer.clientId(), attempts, reason, result);
-    }
-
-    FailedAttempt attempt(
-            String worker, Cursor.Attempts attempts, FailureReason reason, JobResult result) {
+        String worker = delivery.consumer.consumer.clientId();
         String error =
                 switch (reason) {
                     case DISCONNECTED -> ErrorText.CONNECTION_LOST;
@@ -317,7 +357,7 @@ final class InFlight {
      *
      * @param lastSuccess that of the group when the attempt began
      */
-    boolean givesUp(PartitionReader reader, long offset, int failures, long lastSuccess) {
+    private boolean givesUp(PartitionReader reader, long offset, int failures, long lastSuccess) {
         FailureRun run = reader.failing.run(offset);
         Clock clock = context.loop.clock();
         // Setting the clock forward gives no job up.
@@ -346,7 +386,7 @@ final class InFlight {
      * A job that only {@code retry-for} keeps, and that goes on ending connections, waits longer
      * than {@code max-retry-delay}: each try takes a worker's other jobs with it.
      */
-    long backOff(int failures, FailureRun run) {
+    private long backOff(int failures, FailureRun run) {
         GroupOptions options = context.options();
         if (run.losses() == 0) {
             return options.backOff(failures);

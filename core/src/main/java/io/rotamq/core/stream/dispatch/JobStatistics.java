@@ -69,6 +69,18 @@ final class JobStatistics {
                 oldestWaiting(dispatchers, deliveries));
     }
 
+    static void reportMemory(SubscriptionContext context, List<PartitionDispatcher> dispatchers) {
+        long cursorBytes = 0;
+        long parked = 0;
+        long givenUp = 0;
+        for (PartitionDispatcher each : dispatchers) {
+            cursorBytes += each.reader.cursor.offsetBytes();
+            parked += each.reader.cursor.parked();
+            givenUp += each.reader.failing.givenUp().size();
+        }
+        context.memory.report(dispatchers.size(), cursorBytes, parked, givenUp);
+    }
+
     /** The age of the oldest unfinished job that no worker has. */
     static long oldestWaiting(List<PartitionDispatcher> dispatchers, InFlight deliveries) {
         Map<PartitionDispatcher, Set<Long>> running =
@@ -80,11 +92,7 @@ final class JobStatistics {
                                                 each -> each.offset, Collectors.toSet())));
         return dispatchers.stream()
                 .mapToLong(
-                        each -> {
-                            Set<Long> offsets = new HashSet<>(each.reader.cursor.handedOver());
-                            offsets.addAll(running.getOrDefault(each, Set.of()));
-                            return each.reader.oldestAgeExcept(offsets);
-                        })
+                        each -> each.reader.oldestAgeExcept(running.getOrDefault(each, Set.of())))
                 .max()
                 .orElse(0);
     }
@@ -124,10 +132,10 @@ final class JobStatistics {
 
     /**
      * @param evicted further blocked keys, which cannot be listed
-     * @param handedOver the heads that wait for a worker, and not for a retry
+     * @param adopted the heads that wait for a worker, and not for a retry
      */
     static SubscriptionStatus.BlockedKeys blockedKeys(
-            Collection<KeyQueue> keys, long evicted, Set<Long> handedOver) {
+            Collection<KeyQueue> keys, long evicted, Set<Long> adopted) {
         PriorityQueue<KeyQueue> oldest = new PriorityQueue<>(KeyQueue.OLDEST_FIRST.reversed());
         int blocked = 0;
         for (KeyQueue queue : keys) {
@@ -148,7 +156,7 @@ final class JobStatistics {
                                                 queue.key,
                                                 queue.head(),
                                                 queue.queued(),
-                                                handedOver.contains(queue.head())
+                                                adopted.contains(queue.head())
                                                         ? KeyQueue.UNACKNOWLEDGED
                                                         : queue.obstacle()))
                         .toList());
@@ -193,7 +201,7 @@ final class JobStatistics {
         return new JobStatus.RunningJob(
                 reader.partition.index(),
                 delivery.offset,
-                delivery.key == null ? null : delivery.key.key,
+                delivery.dispatcher instanceof KeyDispatcher ? delivery.keyText() : null,
                 delivery.consumer.consumer.clientId(),
                 reader.cursor.attempts(delivery.offset).deliveries() + 1,
                 now - delivery.sentAt);

@@ -274,8 +274,8 @@ final class KeyDispatcher extends PartitionDispatcher {
     }
 
     @Override
-    void attemptEnded(RecordDelivery delivery) {
-        super.attemptEnded(delivery);
+    void suspend(RecordDelivery delivery) {
+        super.suspend(delivery);
         Objects.requireNonNull(delivery.key).become(KeyQueue.State.SUSPENDED);
     }
 
@@ -418,8 +418,7 @@ final class KeyDispatcher extends PartitionDispatcher {
 
     @Override
     SubscriptionStatus.BlockedKeys blockedKeys() {
-        return JobStatistics.blockedKeys(
-                keys.values(), delayed.evicted(), reader.cursor.handedOver());
+        return JobStatistics.blockedKeys(keys.values(), delayed.evicted(), adoptedOffsets());
     }
 
     @Override

@@ -176,6 +176,13 @@ final class OffsetDispatcher extends PartitionDispatcher {
         return held || suspended() > 0 || (inFlight() > 0 && active != holder) ? null : active;
     }
 
+    /** The jobs behind the one that has gone back must come back too, before it is sent again. */
+    @Override
+    void endRound() {
+        super.endRound();
+        holder = null;
+    }
+
     private boolean isExcluded(ConsumerState previous) {
         return previous.silent && context.consumers.all().stream().anyMatch(each -> !each.silent);
     }

@@ -1,16 +1,24 @@
 package io.rotamq.core.stream.dispatch;
 
+import io.rotamq.core.job.ConnectionJobs;
+import io.rotamq.core.job.JobName;
 import io.rotamq.core.job.SuspectMark;
 import io.rotamq.core.retry.Suspicion;
+import io.rotamq.core.strategy.Rendezvous;
 import io.rotamq.core.stream.failure.RedrivenJob;
 import io.rotamq.core.stream.keys.KeyQueue;
 import io.rotamq.core.stream.keys.RetryRule;
+import io.rotamq.core.stream.lease.LeaseId;
 import io.rotamq.core.stream.memory.ReadAhead;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.pace.RetryRotation;
 import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.UserProperties;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,12 +36,18 @@ abstract class PartitionDispatcher {
     final SubscriptionContext context;
     final PartitionReader reader;
     final PendingRetries retries;
+    final PartitionClaims claims;
     private final InFlight deliveries;
     private final DeliveryProperties properties;
     final Runnable fetched;
 
-    /** The dead letters that are on their way. */
-    int givingUp;
+    /** The offsets whose dead letters are on their way. */
+    final Set<Long> givingUp = new HashSet<>();
+
+    /** That of the next job under a lease. An earlier dispatcher's is unlikely to be near it. */
+    int round;
+
+    private int adopted;
 
     private int inFlight;
     private int suspended;
@@ -54,6 +68,9 @@ abstract class PartitionDispatcher {
         this.fetched = fetched;
         this.retries = new PendingRetries(this);
         this.properties = new DeliveryProperties(context, reader);
+        this.claims = new PartitionClaims(this, deliveries);
+        this.round =
+                (int) Rendezvous.mix(context.loop.clock().wallMillis() + context.deliveries) >>> 2;
     }
 
     /** Does a bounded amount of work; true if there may be more to do now. */
@@ -145,6 +162,9 @@ abstract class PartitionDispatcher {
         if (attempt > 1) {
             context.count(SubscriptionCounter.REDELIVERED);
         }
+        LeaseId lease = to.consumer.lease();
+        JobName name = lease == null ? null : claims.name(lease.worker(), record.offset(), attempt);
+        byte[] all = properties.of(record, attempt, to.consumer);
         Publish publish =
                 new Publish(
                         record.topic(),
@@ -155,7 +175,10 @@ abstract class PartitionDispatcher {
                         0,
                         context.remainingExpiry(record),
                         SuspectMark.add(
-                                properties.of(record, attempt, to.consumer),
+                                name == null
+                                        ? all
+                                        : UserProperties.append(
+                                                all, ConnectionJobs.PROPERTY, name.toString()),
                                 suspicion(record.offset())));
 
         inFlight++;
@@ -164,18 +187,51 @@ abstract class PartitionDispatcher {
         context.pace.started();
         retries.supersede(record.offset());
         RecordDelivery delivery = deliveries.begin(this, record.offset(), to, key);
+        delivery.lease = lease;
+        delivery.name = name;
         delivery.expiry = publish.messageExpiry();
         delivery.redriven = RedrivenJob.of(record);
         DispatchTrace.chose(delivery, publish.topic());
         to.consumer.deliver(reader.partition.index(), publish, delivery);
     }
 
+    /** Takes a withheld job in flight that a worker has from an earlier leader. */
+    final RecordDelivery adopt(long offset, String key, ConsumerState by, @Nullable LeaseId lease) {
+        context.readClocks();
+        RecordDelivery delivery = deliveries.begin(this, offset, by, null);
+        delivery.adoptedKey = key;
+        delivery.lease = lease;
+        delivery.detached = true;
+        delivery.lastSuccess = 0; // The attempt began before any success that this leader knows of.
+        adopted++;
+        if (lease != null) {
+            context.pace.resumed(); // The others are counted by their workers' nodes.
+        }
+        return delivery;
+    }
+
+    /** A job under a lease has gone back. */
+    void endRound() {
+        round = (round + 1) & Integer.MAX_VALUE;
+    }
+
     final Suspicion suspicion(long offset) {
         return deliveries.suspicion(reader, offset);
     }
 
-    /** Suspends the record until {@link #finish} or {@link #release}. */
-    void attemptEnded(RecordDelivery delivery) {
+    /** The record is suspended or withheld until {@link #finish} or {@link #release}. */
+    final void attemptEnded(RecordDelivery delivery) {
+        if (!delivery.isAdopted()) {
+            suspend(delivery);
+            return;
+        }
+        adopted--;
+        if (delivery.lease != null) {
+            context.pace.ended();
+        }
+    }
+
+    void suspend(RecordDelivery delivery) {
         assert inFlight > 0;
         inFlight--;
         delivery.consumer.running--;
@@ -185,7 +241,9 @@ abstract class PartitionDispatcher {
     }
 
     final void finish(RecordDelivery delivery) {
-        if (resume()) {
+        if (delivery.adoptedKey != null) {
+            finishWithheld(delivery.adoptedKey, delivery.offset);
+        } else if (resume()) {
             reader.cursor.acknowledge(delivery.offset);
             finished(delivery);
         }
@@ -194,6 +252,10 @@ abstract class PartitionDispatcher {
     final void release(RecordDelivery delivery) {
         if (!isRetained(delivery.offset)) {
             finish(delivery);
+        } else if (delivery.isAdopted()) {
+            reader.cursor.release(delivery.offset);
+            delayEnded(delivery.offset);
+            context.wake.run();
         } else if (resume()) {
             requeue(delivery);
         }
@@ -203,6 +265,9 @@ abstract class PartitionDispatcher {
     final void delay(RecordDelivery delivery, long millis) {
         if (!isRetained(delivery.offset)) {
             finish(delivery);
+        } else if (delivery.isAdopted()) {
+            reader.cursor.release(delivery.offset);
+            reader.delays.add(delivery.offset, millis);
         } else if (resume()) {
             delivery.delay = reader.delays.add(delivery.offset, millis);
             delayBegan(delivery);
@@ -290,6 +355,18 @@ abstract class PartitionDispatcher {
                 && !reader.partition.purged().contains(offset);
     }
 
+    final Set<Long> adoptedOffsets() {
+        return deliveries.stream()
+                .filter(each -> each.isAdopted() && each.dispatcher.equals(this))
+                .map(each -> each.offset)
+                .collect(Collectors.toSet());
+    }
+
+    final int adopted() {
+        return adopted;
+    }
+
+    /** Without the adopted jobs. */
     final int inFlight() {
         return inFlight;
     }
@@ -304,6 +381,7 @@ abstract class PartitionDispatcher {
         charge(-readAhead);
         closed = true;
         retries.sweep();
+        deliveries.abandon(this);
     }
 
     final boolean isClosed() {
@@ -316,7 +394,7 @@ abstract class PartitionDispatcher {
                 reader.partition.index(),
                 reader.cursor.position(),
                 reader.lag(),
-                inFlight + reader.cursor.handedOver().size(),
+                inFlight + adopted,
                 reader.oldestAge(),
                 active == null ? null : active.consumer.clientId(),
                 blockedKeys());

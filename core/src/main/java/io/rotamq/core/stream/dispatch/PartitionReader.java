@@ -99,6 +99,7 @@ final class PartitionReader {
             }
             if (record.isFor(definition.id())
                     && definition.filter().matches(record.topic())
+                    && !cursor.wasFinished(record)
                     && !dropIfExpired(record)) {
                 return record;
             }
@@ -317,9 +318,17 @@ final class PartitionReader {
         return Math.max(cursor.logPosition(), firstUndelayed);
     }
 
+    boolean isSaved() {
+        return savedRevision == cursor.revision();
+    }
+
+    long millisBetweenSaves() {
+        return cursor.offsetBytes() / SAVED_BYTES_PER_MILLI;
+    }
+
     void tick() {
         delays.tick();
-        if (savedRevision == cursor.revision()) {
+        if (isSaved()) {
             failing.removeFinished();
         }
         firstUndelayed = cursor.delayed() == 0 ? 0 : cursor.firstUndelayed();
@@ -329,7 +338,7 @@ final class PartitionReader {
                         || (cursor.delayed() > 0 && savedNext != cursor.next());
         boolean due = context.now >= nextSave || parked.needsSave();
         if (!saving && changed && due) {
-            nextSave = context.now + cursor.offsetBytes() / SAVED_BYTES_PER_MILLI;
+            nextSave = context.now + millisBetweenSaves();
             save(Callback.of(_ -> {}, context::storageFailed));
         }
     }

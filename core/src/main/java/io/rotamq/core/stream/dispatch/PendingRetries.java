@@ -42,7 +42,7 @@ final class PendingRetries {
             dispatcher.release(delivery);
             return;
         }
-        if (millis >= RetryDelays.STORED_FROM_MILLIS) {
+        if (millis >= RetryDelays.STORED_FROM_MILLIS || delivery.isAdopted()) {
             dispatcher.delay(delivery, millis);
             return;
         }
@@ -86,7 +86,9 @@ final class PendingRetries {
     }
 
     void awaitLateAnswer(RecordDelivery delivery) {
-        overdue.put(delivery.offset, delivery);
+        if (!delivery.isAdopted()) {
+            overdue.put(delivery.offset, delivery);
+        }
     }
 
     /** Ties a record to the worker on which it has timed out; null if none may still run it. */

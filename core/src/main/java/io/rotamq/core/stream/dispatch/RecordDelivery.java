@@ -1,16 +1,21 @@
 package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.job.JobListener;
+import io.rotamq.core.job.JobName;
 import io.rotamq.core.job.JobResult;
 import io.rotamq.core.stream.failure.RedrivenJob;
 import io.rotamq.core.stream.keys.KeyQueue;
+import io.rotamq.core.stream.lease.LeaseId;
 import org.jspecify.annotations.Nullable;
 
-/** One attempt to deliver a record. It ends with its first result. */
+/**
+ * One attempt to deliver a record. It ends with its first result, except that under a lease the
+ * loss of its connection counts only when the lease ends.
+ */
 final class RecordDelivery implements JobListener {
     final PartitionDispatcher dispatcher;
     final long offset;
-    final ConsumerState consumer;
+    ConsumerState consumer;
 
     /** The key that it holds, with {@code key_shared}. */
     @Nullable KeyQueue key;
@@ -27,6 +32,19 @@ final class RecordDelivery implements JobListener {
     @Nullable RedrivenJob redriven;
 
     boolean ended;
+
+    /** Both set if its worker has a lease. */
+    @Nullable LeaseId lease;
+
+    @Nullable JobName name;
+
+    /** Set if this dispatcher has not sent it. Its offset is then withheld, and it has no queue. */
+    @Nullable String adoptedKey;
+
+    /** Set once only the reports of its lease answer for it. */
+    boolean detached;
+
+    private @Nullable JobResult loss;
 
     /** Set if the delay that followed it is stored. */
     StoredRetries.@Nullable Job delay;
@@ -51,6 +69,36 @@ final class RecordDelivery implements JobListener {
         this.consumer = consumer;
         this.key = key;
         this.sentAt = sentAt;
+    }
+
+    boolean isAdopted() {
+        return adoptedKey != null;
+    }
+
+    /** Its key, if the dispatcher knows it. */
+    @Nullable String keyText() {
+        return key == null ? adoptedKey : key.key;
+    }
+
+    /** Notes what counts unless its worker comes back. */
+    void lost(JobResult result) {
+        detached = true;
+        loss = result;
+    }
+
+    /** Its worker is back, or was never away. */
+    void granted() {
+        loss = null;
+    }
+
+    /** Its result if the lease ends now. */
+    JobResult loss() {
+        return loss == null ? JobResult.Kind.RETURNED.result() : loss;
+    }
+
+    /** Whether a report of that connection must name it, since it cannot be on its way there. */
+    boolean isBehind(LeaseId reporting) {
+        return detached || (lease != null && lease.connection() < reporting.connection());
     }
 
     @Override

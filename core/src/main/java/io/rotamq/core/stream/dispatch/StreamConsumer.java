@@ -2,6 +2,7 @@ package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.job.JobListener;
 import io.rotamq.core.strategy.KeyFilter;
+import io.rotamq.core.stream.lease.LeaseId;
 import io.rotamq.mqtt.Publish;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,11 @@ public interface StreamConsumer {
     }
 
     KeyFilter keys();
+
+    /** Null unless it holds its jobs under a lease. */
+    default @Nullable LeaseId lease() {
+        return null;
+    }
 
     /** Whether it has asked for each job's id, time and publisher. */
     default boolean wantsDetails() {

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.dispatch;
 
+import io.rotamq.core.job.JobRules;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.EventType;
@@ -132,6 +133,10 @@ final class SubscriptionContext implements FailingJobs.Host {
         definition = next;
     }
 
+    JobRules rules() {
+        return JobRules.of(streamId, partitions, definition);
+    }
+
     GroupOptions options() {
         return definition.options();
     }
@@ -157,8 +162,8 @@ final class SubscriptionContext implements FailingJobs.Host {
     Set<String> heldKeys(int partition) {
         Set<String> held = new HashSet<>(group.heldKeys(partition));
         for (RecordDelivery running : beforeReplay) {
-            if (running.dispatcher.reader.partition.index() == partition) {
-                held.add(running.key == null ? "" : running.key.key);
+            if (!running.ended && running.dispatcher.reader.partition.index() == partition) {
+                held.add(Objects.requireNonNullElse(running.keyText(), ""));
             }
         }
         return held;

@@ -57,6 +57,11 @@ public abstract class Pace {
         }
     }
 
+    /** A job of an earlier leader turns out to be running. */
+    public final void resumed() {
+        running++;
+    }
+
     /** An attempt has ended. A round of dispatching must follow. */
     public final void ended() {
         running--;

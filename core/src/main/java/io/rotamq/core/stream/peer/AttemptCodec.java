@@ -25,7 +25,10 @@ final class AttemptCodec {
     private static void write(Encoder out, AttemptResult ended) {
         write(out, ended.attempt());
         out.text(ended.key()).text(ended.worker()).text(ended.checkpointName());
-        JobResult result = ended.result();
+        write(out, ended.result());
+    }
+
+    static void write(Encoder out, JobResult result) {
         out.constant(result.kind()).number(result.delay() + 1).text(result.detail());
     }
 
@@ -43,10 +46,10 @@ final class AttemptCodec {
 
     private static AttemptResult readResult(Decoder in) {
         return new AttemptResult(
-                readAttempt(in),
-                in.text(),
-                in.text(),
-                in.text(),
-                new JobResult(in.constant(JobResult.Kind.values()), in.number() - 1, in.text()));
+                readAttempt(in), in.text(), in.text(), in.text(), readJobResult(in));
+    }
+
+    static JobResult readJobResult(Decoder in) {
+        return new JobResult(in.constant(JobResult.Kind.values()), in.number() - 1, in.text());
     }
 }

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.peer;
 
+import io.rotamq.core.stream.lease.LeaseId;
 import io.rotamq.core.stream.log.PublishAttempt;
 import io.rotamq.core.stream.model.Placement;
 import io.rotamq.core.stream.model.StreamException;
@@ -94,6 +95,8 @@ final class MessageCodec {
                     out.number('U').number(m.subscription()).number(m.consumer()).number(m.id());
             case RunningAttempts m -> AttemptCodec.write(out.number('J'), m);
             case AttemptResults m -> AttemptCodec.write(out.number('j'), m);
+            case PeerMessage.LeaseReported m -> LeaseCodec.write(out.number('H'), m);
+            case PeerMessage.LeaseConfirmed m -> LeaseCodec.write(out.number('h'), m);
             case PermitDemand m -> writeDemand(out.number('w'), m);
             case PermitGrant m ->
                     out.number('g').number(m.subscription()).number(m.term()).number(m.permits());
@@ -210,6 +213,8 @@ final class MessageCodec {
             case 'U' -> new Superseded(in.number(), in.number(), in.number());
             case 'J' -> AttemptCodec.readRunning(in);
             case 'j' -> AttemptCodec.readResults(in);
+            case 'H' -> LeaseCodec.readReported(in);
+            case 'h' -> LeaseCodec.readConfirmed(in);
             case 'w' -> readDemand(in);
             case 'g' -> new PermitGrant(in.number(), in.number(), in.integer());
             case 'E' -> new Evict(in.number(), in.number(), in.text());
@@ -251,6 +256,10 @@ final class MessageCodec {
             if (name != null) {
                 out.number(i).text(name);
             }
+            LeaseId lease = members.consumers().get(i).lease();
+            if (lease != null) {
+                LeaseCodec.write(out.number(members.consumers().size() + (long) i), lease);
+            }
         }
     }
 
@@ -273,10 +282,17 @@ final class MessageCodec {
         List<ConsumerInfo> consumers = members.consumers();
         while (in.hasMore()) {
             int index = in.integer();
-            if (index >= consumers.size()) {
+            if (index >= 2 * consumers.size()) {
                 throw new IllegalArgumentException("no consumer " + index);
             }
-            consumers.set(index, consumers.get(index).withCheckpointName(in.text()));
+            // The indexes after the last consumer's are for their leases.
+            int at = index % consumers.size();
+            ConsumerInfo known = consumers.get(at);
+            consumers.set(
+                    at,
+                    at == index
+                            ? known.withCheckpointName(in.text())
+                            : known.withLease(LeaseCodec.readId(in)));
         }
         return members;
     }

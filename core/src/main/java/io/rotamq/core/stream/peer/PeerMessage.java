@@ -1,6 +1,9 @@
 package io.rotamq.core.stream.peer;
 
 import io.rotamq.core.job.JobResult;
+import io.rotamq.core.stream.lease.LeaseConfirmation;
+import io.rotamq.core.stream.lease.LeaseId;
+import io.rotamq.core.stream.lease.LeaseReport;
 import io.rotamq.core.stream.model.Placement;
 import io.rotamq.core.stream.model.RecordRange;
 import io.rotamq.core.stream.model.StreamException;
@@ -125,10 +128,11 @@ public sealed interface PeerMessage {
             String clientId,
             List<String> keyFilters,
             boolean wantsDetails,
-            @Nullable String checkpointName) {
+            @Nullable String checkpointName,
+            @Nullable LeaseId lease) {
         public ConsumerInfo(
                 long rank, String clientId, List<String> keyFilters, boolean wantsDetails) {
-            this(rank, clientId, keyFilters, wantsDetails, null);
+            this(rank, clientId, keyFilters, wantsDetails, null, null);
         }
 
         ConsumerInfo wantingDetails() {
@@ -136,7 +140,11 @@ public sealed interface PeerMessage {
         }
 
         ConsumerInfo withCheckpointName(String name) {
-            return new ConsumerInfo(rank, clientId, keyFilters, wantsDetails, name);
+            return new ConsumerInfo(rank, clientId, keyFilters, wantsDetails, name, lease);
+        }
+
+        ConsumerInfo withLease(LeaseId id) {
+            return new ConsumerInfo(rank, clientId, keyFilters, wantsDetails, checkpointName, id);
         }
     }
 
@@ -234,4 +242,15 @@ public sealed interface PeerMessage {
      */
     record AttemptResult(
             Attempt attempt, String key, String worker, String checkpointName, JobResult result) {}
+
+    /**
+     * For the leaders. It follows the {@link Feedback} with the results before it.
+     *
+     * @param epochs by partition, that of the leader that the sender knows
+     */
+    record LeaseReported(long subscription, List<Long> epochs, LeaseReport report)
+            implements OfSubscription {}
+
+    record LeaseConfirmed(long subscription, LeaseConfirmation confirmation)
+            implements OfSubscription {}
 }

@@ -10,6 +10,8 @@ import io.rotamq.core.stream.peer.PeerMessage.AttemptResults;
 import io.rotamq.core.stream.peer.PeerMessage.Deliveries;
 import io.rotamq.core.stream.peer.PeerMessage.Evict;
 import io.rotamq.core.stream.peer.PeerMessage.Feedback;
+import io.rotamq.core.stream.peer.PeerMessage.LeaseConfirmed;
+import io.rotamq.core.stream.peer.PeerMessage.LeaseReported;
 import io.rotamq.core.stream.peer.PeerMessage.Members;
 import io.rotamq.core.stream.peer.PeerMessage.OfSubscription;
 import io.rotamq.core.stream.peer.PeerMessage.PermitDemand;
@@ -85,6 +87,8 @@ public final class ClusterSubscription {
             case Feedback feedback -> leaderSide.receive(from, feedback);
             case RunningAttempts running -> leaderSide.receive(from, running);
             case AttemptResults results -> leaderSide.receive(results);
+            case LeaseReported report -> leaderSide.receive(from, report);
+            case LeaseConfirmed confirmed -> consumerSide.receive(from, confirmed);
             case PermitDemand demand -> pace.receive(from, demand);
             case PermitGrant grant -> pace.receive(from, grant);
             case Deliveries batch -> consumerSide.receive(from, batch);

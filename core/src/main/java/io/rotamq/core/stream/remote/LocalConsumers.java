@@ -6,6 +6,7 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.stream.binding.GroupBinding;
 import io.rotamq.core.stream.binding.MemberConsumer;
 import io.rotamq.core.stream.dispatch.StreamConsumer;
+import io.rotamq.core.stream.lease.LeaseReport;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.peer.CoalescedTask;
@@ -17,6 +18,8 @@ import io.rotamq.core.stream.peer.PeerMessage.ConsumerInfo;
 import io.rotamq.core.stream.peer.PeerMessage.Deliveries;
 import io.rotamq.core.stream.peer.PeerMessage.Evict;
 import io.rotamq.core.stream.peer.PeerMessage.Feedback;
+import io.rotamq.core.stream.peer.PeerMessage.LeaseConfirmed;
+import io.rotamq.core.stream.peer.PeerMessage.LeaseReported;
 import io.rotamq.core.stream.peer.PeerMessage.Members;
 import io.rotamq.core.stream.peer.PeerMessage.RunningAttempts;
 import io.rotamq.core.stream.peer.PeerMessage.Superseded;
@@ -75,8 +78,9 @@ final class LocalConsumers implements ConsumerQueue.Listener {
     }
 
     void start() {
-        group.configure(JobRules.of(peers.stream(), definition));
+        group.configure(JobRules.of(peers.stream(), peers.partitions(), definition));
         group.onChange(flush::request);
+        group.leases().reportTo(this::report);
         flush.request();
     }
 
@@ -89,11 +93,12 @@ final class LocalConsumers implements ConsumerQueue.Listener {
 
     void update(SubscriptionDefinition next) {
         definition = next;
-        group.configure(JobRules.of(peers.stream(), next));
+        group.configure(JobRules.of(peers.stream(), peers.partitions(), next));
         peersChanged();
     }
 
     void peersChanged() {
+        group.leases().leadersChanged();
         queues.values().forEach(ConsumerQueue::recall);
         held.clear();
         supersede(ConsumerQueue.Item::isUntracked);
@@ -229,7 +234,8 @@ final class LocalConsumers implements ConsumerQueue.Listener {
                                         queue.consumer.clientId(),
                                         queue.consumer.keys().globs(),
                                         queue.consumer.wantsDetails(),
-                                        queue.consumer.checkpointName())));
+                                        queue.consumer.checkpointName(),
+                                        queue.consumer.lease())));
         peers.broadcast(
                 new Members(
                         definition.id(),
@@ -263,6 +269,18 @@ final class LocalConsumers implements ConsumerQueue.Listener {
         List<AttemptResult> due = unreported.stream().filter(hasLeader).toList();
         if (unreported.removeIf(hasLeader)) {
             peers.broadcast(new AttemptResults(definition.id(), due));
+        }
+    }
+
+    private void report(LeaseReport report) {
+        sendFeedback();
+        LeaseReported message = new LeaseReported(definition.id(), peers.epochs(), report);
+        peers.leaders().forEach(leader -> peers.send(leader, message));
+    }
+
+    void receive(StreamPeer from, LeaseConfirmed message) {
+        if (from.equals(peers.leader(message.confirmation().partition()))) {
+            group.leases().confirmed(message.confirmation());
         }
     }
 

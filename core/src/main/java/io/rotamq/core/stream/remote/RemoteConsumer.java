@@ -5,6 +5,7 @@ import io.rotamq.core.job.JobResult;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.stream.dispatch.StreamConsumer;
+import io.rotamq.core.stream.lease.LeaseId;
 import io.rotamq.core.stream.peer.CoalescedTask;
 import io.rotamq.core.stream.peer.PeerMessage.Allowance;
 import io.rotamq.core.stream.peer.PeerMessage.ConsumerInfo;
@@ -72,6 +73,11 @@ final class RemoteConsumer implements StreamConsumer {
     @Override
     public @Nullable String node() {
         return peer.node().equals(peers.self()) ? null : peer.node();
+    }
+
+    @Override
+    public @Nullable LeaseId lease() {
+        return info.lease();
     }
 
     @Override

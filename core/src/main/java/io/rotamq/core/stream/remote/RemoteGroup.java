@@ -5,6 +5,7 @@ import io.rotamq.core.strategy.Rendezvous;
 import io.rotamq.core.stream.dispatch.ConsumerGroup;
 import io.rotamq.core.stream.dispatch.StreamConsumer;
 import io.rotamq.core.stream.idle.WorkerActivity;
+import io.rotamq.core.stream.lease.LeaseLeader;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.pace.Pace;
@@ -15,6 +16,8 @@ import io.rotamq.core.stream.peer.PeerMessage.AttemptResult;
 import io.rotamq.core.stream.peer.PeerMessage.AttemptResults;
 import io.rotamq.core.stream.peer.PeerMessage.ConsumerInfo;
 import io.rotamq.core.stream.peer.PeerMessage.Feedback;
+import io.rotamq.core.stream.peer.PeerMessage.LeaseConfirmed;
+import io.rotamq.core.stream.peer.PeerMessage.LeaseReported;
 import io.rotamq.core.stream.peer.PeerMessage.Members;
 import io.rotamq.core.stream.peer.PeerMessage.RunningAttempts;
 import io.rotamq.core.stream.peer.PeerMessage.Settlement;
@@ -48,6 +51,7 @@ final class RemoteGroup implements ConsumerGroup {
     private SubscriptionDefinition definition;
     private Runnable wake = () -> {};
     private Consumer<AttemptResult> results = _ -> {};
+    private LeaseLeader leases = (_, _, _) -> {};
     private List<StreamConsumer> consumers = List.of();
     private Map<Integer, Set<String>> held = Map.of();
     private List<String> assignment = List.of();
@@ -131,6 +135,16 @@ final class RemoteGroup implements ConsumerGroup {
     }
 
     @Override
+    public void onLeaseReport(LeaseLeader leader) {
+        leases = leader;
+    }
+
+    @Override
+    public boolean hasOtherLeaders() {
+        return true;
+    }
+
+    @Override
     public @Nullable String assignee(int partition) {
         return assignment.isEmpty() ? null : assignment.get(partition);
     }
@@ -209,6 +223,13 @@ final class RemoteGroup implements ConsumerGroup {
 
     void receive(StreamPeer from, RunningAttempts message) {
         running.put(from, Set.copyOf(message.attempts()));
+    }
+
+    void receive(StreamPeer from, LeaseReported message) {
+        leases.receive(
+                message.report(),
+                at -> peers.ownEpoch(at) != 0 && message.epochs().get(at) == peers.ownEpoch(at),
+                each -> peers.send(from, new LeaseConfirmed(definition.id(), each)));
     }
 
     void receive(AttemptResults message) {

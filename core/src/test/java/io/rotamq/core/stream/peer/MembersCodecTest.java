@@ -38,7 +38,8 @@ class MembersCodecTest {
 
     @Test
     void soDoesTheNameOfAConsumersCheckpoints() {
-        List<ConsumerInfo> named = List.of(new ConsumerInfo(5, "w", List.of(), true, "second"));
+        List<ConsumerInfo> named =
+                List.of(new ConsumerInfo(5, "w", List.of(), true, "second", null));
         Members members = new Members(7, named, List.of(3L), List.of(), false, false, false);
         Encoder out = new Encoder();
         MessageCodec.write(out, members);

@@ -1,0 +1,40 @@
+package io.rotamq.core.stream.dispatch;
+
+import io.rotamq.core.job.JobListener;
+import io.rotamq.core.strategy.KeyFilter;
+import io.rotamq.mqtt.Publish;
+import org.jspecify.annotations.Nullable;
+
+/** Stands for the connection on which an earlier leader has sent a job. It takes no other. */
+record EarlierConsumer(String clientId, @Nullable String checkpointName) implements StreamConsumer {
+    static ConsumerState state(String clientId, @Nullable String checkpointName) {
+        ConsumerState state =
+                new ConsumerState(new EarlierConsumer(clientId, checkpointName), 0, 0);
+        // Which job has ended the connection, only the earlier leader could tell.
+        state.charged = true;
+        return state;
+    }
+
+    @Override
+    public KeyFilter keys() {
+        return KeyFilter.ALL_KEYS;
+    }
+
+    @Override
+    public boolean hasCredit() {
+        return false;
+    }
+
+    @Override
+    public boolean claim() {
+        return false;
+    }
+
+    @Override
+    public void deliver(int partition, Publish publish, JobListener listener) {
+        throw new IllegalStateException("no credit was claimed");
+    }
+
+    @Override
+    public void supersede(JobListener delivery) {}
+}

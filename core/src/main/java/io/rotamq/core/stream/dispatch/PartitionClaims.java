@@ -1,0 +1,353 @@
+package io.rotamq.core.stream.dispatch;
+
+import io.rotamq.core.job.JobName;
+import io.rotamq.core.job.JobResult;
+import io.rotamq.core.strategy.Rendezvous;
+import io.rotamq.core.stream.lease.LeaseConfirmation;
+import io.rotamq.core.stream.lease.LeaseId;
+import io.rotamq.core.stream.lease.LeaseReport;
+import io.rotamq.core.stream.lease.PartitionLeases;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.peer.PeerMessage.Attempt;
+import io.rotamq.core.stream.peer.PeerMessage.AttemptResult;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The jobs of one partition that may be running although no connection answers for them. Such a job
+ * stays in flight, and holds its key, until its worker says how it has ended or cannot have it any
+ * more. That of an earlier leader is adopted first: under a lease when its worker claims it, and
+ * otherwise if that leader has named it in its last cursor.
+ */
+final class PartitionClaims {
+    /** A large cursor is saved less often, but no lease waits longer for that. */
+    private static final long MAX_SAVE_MILLIS = 500;
+
+    private final PartitionDispatcher dispatcher;
+    private final SubscriptionContext context;
+    private final PartitionReader reader;
+    private final Cursor cursor;
+    private final PartitionLeases leases;
+    private final InFlight deliveries;
+    private final int partition;
+
+    /** In their order; the first may be waiting for its records. */
+    private final Deque<Received> reports = new ArrayDeque<>();
+
+    /** What sends the confirmation of each connection's latest report, after the next save. */
+    private Map<LeaseId, Runnable> unconfirmed = new LinkedHashMap<>();
+
+    private boolean applying;
+    private boolean saving;
+    private long nextSave = Long.MIN_VALUE;
+    private boolean ready;
+
+    private record Received(LeaseReport report, Consumer<LeaseConfirmation> reply) {}
+
+    PartitionClaims(PartitionDispatcher dispatcher, InFlight deliveries) {
+        this.dispatcher = dispatcher;
+        this.context = dispatcher.context;
+        this.reader = dispatcher.reader;
+        this.cursor = reader.cursor;
+        this.leases = cursor.leases;
+        this.deliveries = deliveries;
+        this.partition = reader.partition.index();
+    }
+
+    /** Before anything is dispatched. */
+    void start() {
+        leases.awaitClaims(context.loop.now());
+        for (long offset : cursor.takeHandedOver()) {
+            cursor.withhold(offset);
+            dispatcher.adopt(offset, "", EarlierConsumer.state("", null), null);
+        }
+    }
+
+    /** Whether all running jobs are known, and the next leader would wait for every consumer. */
+    boolean isReady() {
+        return ready;
+    }
+
+    /** The name of a job that is about to be sent to that worker. */
+    JobName name(long worker, long offset, int attempt) {
+        return new JobName(partition, offset, attempt, dispatcher.round, tag(worker, offset));
+    }
+
+    private long tag(long worker, long offset) {
+        return leases.tag(worker, reader.partition.streamId(offset, context.streamId()));
+    }
+
+    private Stream<RecordDelivery> own() {
+        return deliveries.stream().filter(each -> each.dispatcher.equals(dispatcher));
+    }
+
+    private Stream<RecordDelivery> of(long worker) {
+        return own().filter(each -> each.lease != null && each.lease.worker() == worker);
+    }
+
+    /** Leaves the jobs without a lease to the next leader; the last save follows. */
+    void handOver() {
+        own().filter(each -> each.lease == null).forEach(each -> cursor.handOver(each.offset));
+    }
+
+    private List<RecordDelivery> handedOver() {
+        return dispatcher.adopted() == 0
+                ? List.of()
+                : own().filter(each -> each.isAdopted() && each.lease == null).toList();
+    }
+
+    private Attempt attemptOf(RecordDelivery delivery) {
+        return new Attempt(
+                partition, delivery.offset, cursor.attempts(delivery.offset).deliveries() + 1);
+    }
+
+    /**
+     * Takes a node's word on a job without a lease. Unless it was handed over, it is ignored: after
+     * a crash the cursor may lack earlier jobs of its key, which must not be repeated without it.
+     */
+    void ended(AttemptResult ended) {
+        for (RecordDelivery delivery : handedOver()) {
+            if (attemptOf(delivery).equals(ended.attempt())) {
+                delivery.adoptedKey = ended.key();
+                delivery.consumer = EarlierConsumer.state(ended.worker(), ended.checkpointName());
+                deliveries.conclude(delivery, ended.result());
+            }
+        }
+    }
+
+    /** The consumers have changed. */
+    void refresh() {
+        if (context.group.mayDispatch(partition)) {
+            handedOver().stream()
+                    .filter(each -> !context.group.isRunning(attemptOf(each)))
+                    .forEach(each -> deliveries.conclude(each, JobResult.Kind.UNSENT.result()));
+        }
+        expire();
+    }
+
+    void tick() {
+        expire();
+        confirm();
+    }
+
+    private void expire() {
+        long now = context.loop.now();
+        for (long worker : leases.expire(now, each -> of(each).findAny().isPresent())) {
+            of(worker).toList().forEach(each -> deliveries.conclude(each, each.loss()));
+        }
+        boolean before = ready;
+        ready = !leases.awaitsAny(now) && context.consumers.all().stream().allMatch(this::isStored);
+        if (ready && !before) {
+            context.wake.run();
+        }
+    }
+
+    private boolean isStored(ConsumerState consumer) {
+        LeaseId lease = consumer.consumer.lease();
+        return lease == null || leases.isStored(lease.worker());
+    }
+
+    /** How many jobs each worker has that is away. */
+    Map<PartitionLeases.Away, Long> away() {
+        Map<PartitionLeases.Away, Long> away = new LinkedHashMap<>();
+        leases.away(context.loop.now()).forEach(each -> away.put(each, of(each.worker()).count()));
+        return away;
+    }
+
+    void receive(LeaseReport report, Consumer<LeaseConfirmation> reply) {
+        long unique = Rendezvous.mix(context.loop.clock().wallMillis()) ^ context.subscription();
+        if (leases.renew(report, context.loop.now(), unique)) {
+            // Each report is complete, so of those that wait only the latest matters.
+            reports.removeIf(each -> each.report().id().worker() == report.id().worker());
+            reports.add(new Received(report, reply));
+            applyNext();
+        }
+    }
+
+    /** A job that is not in flight needs its record, for the key. */
+    private void applyNext() {
+        Received next = reports.peek();
+        if (applying || next == null || dispatcher.isClosed()) {
+            return;
+        }
+        applying = true;
+        Map<JobName, RecordDelivery> known = deliveriesOf(next.report());
+        long worker = next.report().id().worker();
+        List<Long> offsets =
+                Stream.concat(
+                                next.report().running().stream(),
+                                next.report().results().stream().map(LeaseReport.Result::name))
+                        .filter(name -> !known.containsKey(name) && isOpen(worker, name))
+                        .map(JobName::offset)
+                        .distinct()
+                        .toList();
+        Runnable resume =
+                () -> {
+                    applying = false;
+                    applyNext();
+                };
+        Callback.<Long, Optional<StreamRecord>>all(
+                offsets,
+                reader::recordAt,
+                Callback.of(
+                        found -> {
+                            if (reports.remove(next) && !dispatcher.isClosed()) {
+                                Map<Long, StreamRecord> records = new HashMap<>();
+                                found.stream()
+                                        .flatMap(Optional::stream)
+                                        .forEach(each -> records.put(each.offset(), each));
+                                apply(next, records);
+                            }
+                            resume.run();
+                        },
+                        problem -> {
+                            context.storageFailed(problem);
+                            context.after(PartitionReader.RETRY_MILLIS, resume);
+                        }));
+    }
+
+    private Map<JobName, RecordDelivery> deliveriesOf(LeaseReport report) {
+        Map<JobName, RecordDelivery> byName = new LinkedHashMap<>();
+        of(report.id().worker()).forEach(each -> byName.put(each.name, each));
+        return byName;
+    }
+
+    /** Whether this cursor has given that name to the worker, and the job is unfinished. */
+    private boolean isOpen(long worker, JobName name) {
+        return name.partition() == partition
+                && name.offset() < reader.end()
+                && !cursor.isFinished(name.offset())
+                && dispatcher.isRetained(name.offset())
+                && name.tag() == tag(worker, name.offset());
+    }
+
+    private void apply(Received received, Map<Long, StreamRecord> records) {
+        LeaseReport report = received.report();
+        Map<JobName, RecordDelivery> unnamed = deliveriesOf(report);
+        for (LeaseReport.Result each : report.results()) {
+            RecordDelivery delivery = unnamed.remove(each.name());
+            if (delivery == null && each.result().kind() != JobResult.Kind.UNSENT) {
+                delivery = adopt(report, each.name(), each.result(), records);
+            }
+            if (delivery != null) {
+                deliveries.ended(delivery, each.result());
+            }
+        }
+        List<JobName> refused = new ArrayList<>();
+        for (JobName name : report.running()) {
+            RecordDelivery delivery = unnamed.remove(name);
+            delivery = delivery == null ? adopt(report, name, null, records) : delivery;
+            if (delivery != null) {
+                delivery.granted();
+            } else if (name.partition() == partition) {
+                refused.add(name);
+            }
+        }
+        for (RecordDelivery each : unnamed.values()) {
+            if (!each.ended && each.isBehind(report.id())) {
+                deliveries.conclude(each, JobResult.Kind.UNSENT.result());
+            }
+        }
+        if (refused.isEmpty()) {
+            leases.claimed(report.id().worker());
+        }
+        LeaseConfirmation confirmation =
+                new LeaseConfirmation(
+                        report.id(),
+                        partition,
+                        report.mark(),
+                        refused,
+                        List.copyOf(dispatcher.givingUp));
+        unconfirmed.put(report.id(), () -> received.reply().accept(confirmation));
+        expire();
+        if (!leases.isStored(report.id().worker()) || report.mark().report() == 1) {
+            confirm();
+        }
+    }
+
+    /**
+     * Takes a job in flight that this dispatcher has not sent, or has taken back; null if it is not
+     * the worker's. After the lease, only {@code done} counts, and only while no other has the job.
+     *
+     * @param result null if the job still runs
+     */
+    private @Nullable RecordDelivery adopt(
+            LeaseReport report,
+            JobName name,
+            @Nullable JobResult result,
+            Map<Long, StreamRecord> records) {
+        long worker = report.id().worker();
+        StreamRecord record = records.get(name.offset());
+        if (record == null || !isOpen(worker, name)) {
+            return null;
+        }
+        boolean known = name.attempt() <= cursor.attempts(name.offset()).deliveries();
+        boolean done = result != null && result.kind() == JobResult.Kind.ACKNOWLEDGED;
+        if (known ? !done : !leases.isAwaited(worker, context.loop.now())) {
+            return null;
+        }
+        cursor.readThrough(name.offset());
+        if (!dispatcher.takeOut(record)) {
+            return null;
+        }
+        cursor.attemptBegan(name.offset(), name.attempt());
+        if (!known && context.definition().type() == SubscriptionType.KEY_SHARED) {
+            cursor.finishBefore(record);
+        }
+        RecordDelivery delivery =
+                dispatcher.adopt(
+                        name.offset(),
+                        record.key(),
+                        EarlierConsumer.state(report.clientId(), null),
+                        report.id());
+        delivery.name = name;
+        return delivery;
+    }
+
+    /** Only a commit shows that no other node has become the leader. */
+    private void confirm() {
+        long now = context.loop.now();
+        if (saving || unconfirmed.isEmpty() || now < nextSave) {
+            return;
+        }
+        List<Runnable> replies = List.copyOf(unconfirmed.values());
+        unconfirmed = new LinkedHashMap<>();
+        Runnable stored = leases.saving();
+        Runnable saved =
+                () -> {
+                    saving = false;
+                    if (!dispatcher.isClosed()) {
+                        stored.run();
+                        replies.forEach(Runnable::run);
+                        expire();
+                    }
+                    if (!ready && !dispatcher.isClosed()) {
+                        confirm();
+                    }
+                };
+        saving = true;
+        if (reader.isSaved() && !context.group.hasOtherLeaders()) {
+            context.loop.execute(saved);
+            return;
+        }
+        nextSave = now + Math.min(MAX_SAVE_MILLIS, reader.millisBetweenSaves());
+        reader.save(
+                Callback.of(
+                        _ -> context.loop.execute(saved),
+                        problem -> {
+                            saving = false;
+                            context.storageFailed(problem);
+                        }));
+    }
+}

@@ -1,0 +1,86 @@
+package io.rotamq.core.stream.peer;
+
+import io.rotamq.core.job.JobName;
+import io.rotamq.core.stream.lease.LeaseConfirmation;
+import io.rotamq.core.stream.lease.LeaseId;
+import io.rotamq.core.stream.lease.LeaseReport;
+import io.rotamq.core.stream.peer.PeerMessage.LeaseConfirmed;
+import io.rotamq.core.stream.peer.PeerMessage.LeaseReported;
+
+/** Encodes {@link LeaseReported} and {@link LeaseConfirmed}. */
+final class LeaseCodec {
+    private LeaseCodec() {}
+
+    static void write(Encoder out, LeaseReported message) {
+        LeaseReport report = message.report();
+        LeaseReport.Term term = report.term();
+        out.number(message.subscription()).list(message.epochs(), out::number);
+        write(out, report.id()).text(report.clientId()).constant(report.state());
+        out.number(term.duration()).number(term.silence()).number(term.interval());
+        write(out, report.mark()).list(report.running(), each -> write(out, each));
+        out.list(
+                report.results(),
+                each -> AttemptCodec.write(write(out, each.name()), each.result()));
+    }
+
+    static LeaseReported readReported(Decoder in) {
+        return new LeaseReported(
+                in.number(),
+                in.list(in::number),
+                new LeaseReport(
+                        readId(in),
+                        in.text(),
+                        in.constant(LeaseReport.State.values()),
+                        new LeaseReport.Term(in.number(), in.number(), in.number()),
+                        readMark(in),
+                        in.list(() -> readName(in)),
+                        in.list(
+                                () ->
+                                        new LeaseReport.Result(
+                                                readName(in), AttemptCodec.readJobResult(in)))));
+    }
+
+    static void write(Encoder out, LeaseConfirmed message) {
+        LeaseConfirmation confirmation = message.confirmation();
+        write(out.number(message.subscription()), confirmation.id())
+                .number(confirmation.partition());
+        write(out, confirmation.mark()).list(confirmation.refused(), each -> write(out, each));
+        out.list(confirmation.unsaved(), out::number);
+    }
+
+    static LeaseConfirmed readConfirmed(Decoder in) {
+        return new LeaseConfirmed(
+                in.number(),
+                new LeaseConfirmation(
+                        readId(in),
+                        in.integer(),
+                        readMark(in),
+                        in.list(() -> readName(in)),
+                        in.list(in::number)));
+    }
+
+    static Encoder write(Encoder out, LeaseId id) {
+        return out.number(id.worker()).number(id.connection());
+    }
+
+    static LeaseId readId(Decoder in) {
+        return new LeaseId(in.number(), in.number());
+    }
+
+    private static Encoder write(Encoder out, LeaseReport.Mark mark) {
+        return out.number(mark.report()).number(mark.heartbeat()).number(mark.usableUntil());
+    }
+
+    private static LeaseReport.Mark readMark(Decoder in) {
+        return new LeaseReport.Mark(in.number(), in.number(), in.number());
+    }
+
+    private static Encoder write(Encoder out, JobName name) {
+        out.number(name.partition()).number(name.offset()).number(name.attempt());
+        return out.number(name.round()).number(name.tag());
+    }
+
+    private static JobName readName(Decoder in) {
+        return new JobName(in.integer(), in.number(), in.integer(), in.integer(), in.number());
+    }
+}
