@@ -1,5 +1,7 @@
 package io.rotamq.core.stream;
 
+import java.util.HashMap;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.Node;
@@ -52,7 +54,7 @@ class BlameSimulationTest {
         private final boolean durable;
         private final StreamClient[] workers;
         private final Set<String> poison = new HashSet<>();
-        private final Set<String> suspects = new HashSet<>();
+        private final Map<String, Integer> deaths = new HashMap<>();
         private final List<String> done = new ArrayList<>();
 
         Run(boolean durable, String type, int seed) {
@@ -121,11 +123,11 @@ class BlameSimulationTest {
                 }
                 any = true;
                 assertThat(running)
-                        .filteredOn(each -> suspects.contains(each.payload()))
+                        .filteredOn(each -> deaths.getOrDefault(each.payload(), 0) > (durable ? 1 : 0))
                         .hasSizeLessThan(2);
                 Seen job = running.get(random.nextInt(running.size()));
                 if (poison.contains(job.payload())) {
-                    running.forEach(each -> suspects.add(each.payload()));
+                    running.forEach(each -> deaths.merge(each.payload(), 1, Integer::sum));
                     workers[i].kill();
                     connect(i);
                 } else {

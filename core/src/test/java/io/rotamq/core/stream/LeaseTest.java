@@ -105,9 +105,13 @@ class LeaseTest {
             LeaseClient worker = busyWorker();
             LeaseClient other = worker("b", 1);
             worker.cut();
-            pass(14_000);
-            assertThat(other.seen).isEmpty();
-            pass(2_000);
+            pass(14_000); assertThat(other.seen).isEmpty();
+            assertThat(world.status().jobs().away()).singleElement().satisfies(away -> {
+                assertThat(away.clientId()).isEqualTo("a");
+                assertThat(away.jobs()).isOne();
+                assertThat(away.millisLeft()).isBetween(1L, 1_000L);
+            });
+            pass(2_000); assertThat(world.status().jobs().away()).isEmpty();
             assertThat(other.seen).map(Seen::attempt).containsExactly(2);
             worker.connect();
             pass(500);
@@ -233,6 +237,62 @@ class LeaseTest {
             pass(2_000);
             assertThat(other.payloads()).containsExactly("other:0", "k:0");
             assertThat(world.status().count(SubscriptionCounter.TIMED_OUT)).isOne();
+        }
+
+        @ParameterizedTest
+        @EnumSource(names = {"SHARED", "KEY_SHARED"})
+        void theJobsOfADeadWorkerRunTogetherAfterOneDeathAndApartAfterTwo(SubscriptionType type) {
+            GroupOptions policy = StreamWorld.policy(0, 10);
+            world.declare(type, 1, type == SubscriptionType.SHARED ? policy : policy.with(GroupOption.AFFINITY, KeyAffinity.NONE));
+            LeaseClient first = worker("a", 8);
+            world.publish(1, StreamWorld.keys(8));
+            LeaseClient second = worker("b", 8);
+            first.cut();
+            pass(17_000);
+            assertThat(second.running).hasSize(8);
+
+            LeaseClient third = worker("c", 8);
+            LeaseClient fourth = worker("d", 8);
+            second.cut();
+            pass(18_000);
+            assertThat(third.running).hasSize(1);
+            assertThat(fourth.running).hasSize(1);
+            assertThat(world.status().inFlight()).isEqualTo(2);
+            world.publish(1, "innocent");
+            pass(500);
+            assertThat(world.status().inFlight()).isEqualTo(3);
+            for (int i = 0; i < 8; i++) {
+                third.finishAll();
+                pass(500);
+            }
+            fourth.finishAll();
+            assertThat(world.status().lag()).isZero();
+        }
+
+        @Test
+        void aJobWhoseArrivalKeepsEndingTheConnectionIsGivenUp() {
+            declare(SubscriptionType.KEY_SHARED);
+            LeaseClient worker = busyWorker();
+            for (int i = 0; i < 10 && !worker.payloads().contains("k:1"); i++) {
+                worker.cut();
+                worker.running.clear();
+                worker.connect();
+                pass(5_000);
+            }
+            assertThat(worker.runningPayloads()).containsExactly("k:1");
+        }
+
+        @Test
+        void aRetryDoesNotWaitLongForAnotherWorker() {
+            declare(SubscriptionType.KEY_SHARED);
+            busyWorker();
+            LeaseClient idle = worker("b", 1);
+            world.publish(1, "other");
+            idle.end("other:0", "retry 1ms");
+            pass(2_000);
+            assertThat(idle.seen).hasSize(1);
+            pass(4_000);
+            assertThat(idle.payloads()).containsExactly("other:0", "other:0");
         }
 
         @Test

@@ -26,6 +26,9 @@ final class ConsumerState {
     /** Its deliveries from this node that have not ended. */
     int running;
 
+ /** The suspects among them. */
+ int suspects;
+
     /** The number of its latest delivery, among those of all consumers. Joining counts as one. */
     long lastDelivery;
 
@@ -41,7 +44,7 @@ final class ConsumerState {
     }
 
     boolean isAllowedBy(RetryRule rule) {
-        return rule.allows(consumer.clientId(), connection);
+        return rule.allows(consumer.clientId(), connection, suspects > 0);
     }
 
     boolean claim() {

@@ -105,6 +105,11 @@ final class Consumers {
         return null;
     }
 
+    /** Of those with credit that run no suspect, the one with the fewest jobs. */
+    @Nullable ConsumerState freeOfSuspects() {
+        return all.stream().filter(each -> each.suspects == 0 && each.hasCredit()).min(Comparator.comparingInt(each -> each.running)).orElse(null);
+    }
+
     /** Whom {@link #claimNext} would return. */
     @Nullable ConsumerState peekNext() {
         return IntStream.range(turn, turn + all.size())

@@ -40,10 +40,8 @@ final class Cursor implements PartitionProgress.Position {
     final PartitionLeases leases;
     private final TreeMap<Long, Attempts> attempts = new TreeMap<>();
 
-    /**
-     * The offsets that were running when a connection was lost. Not stored: they are found again.
-     */
-    private final Set<Long> suspects = new HashSet<>();
+    /** By offset, how many connections were lost while it ran. Not stored: they are found again. */
+    private final Map<Long, Integer> losses = new HashMap<>();
 
     /**
      * The offsets that {@link StoredRetries} holds back, which stores them. After a crash, some may
@@ -171,7 +169,7 @@ final class Cursor implements PartitionProgress.Position {
         if (!attempts.isEmpty()) {
             attempts.remove(offset);
         }
-        setSuspect(offset, false);
+        clearLosses(offset);
         onFinished.accept(offset);
         revision++;
     }
@@ -293,17 +291,11 @@ final class Cursor implements PartitionProgress.Position {
         return offset < scan;
     }
 
-    boolean isSuspect(long offset) {
-        return !suspects.isEmpty() && suspects.contains(offset);
-    }
+    int losses(long offset) { return losses.isEmpty() ? 0 : losses.getOrDefault(offset, 0); }
 
-    void setSuspect(long offset, boolean suspect) {
-        if (suspect) {
-            suspects.add(offset);
-        } else if (!suspects.isEmpty()) {
-            suspects.remove(offset);
-        }
-    }
+    void countLoss(long offset) { losses.merge(offset, 1, Integer::sum); }
+
+    void clearLosses(long offset) { if (!losses.isEmpty()) { losses.remove(offset); } }
 
     Attempts endAttempt(long offset, boolean failed) {
         Attempts before = attempts(offset);

@@ -115,7 +115,7 @@ final class InFlight {
             return;
         }
         if (kind.isAnswer()) {
-            delivery.dispatcher.reader.cursor.setSuspect(delivery.offset, false);
+            delivery.dispatcher.reader.cursor.clearLosses(delivery.offset);
         }
         if (delivery.lease != null && !result.isFinal()) {
             delivery.dispatcher.endRound();
@@ -195,7 +195,7 @@ final class InFlight {
         boolean likeliest = result.kind() == JobResult.Kind.LOST;
         consumer.lost |= delivery.lease == null;
         if ((likeliest || result.isAmongOthers()) && dispatcher.isRetained(delivery.offset)) {
-            dispatcher.reader.cursor.setSuspect(delivery.offset, true);
+            dispatcher.reader.cursor.countLoss(delivery.offset);
         }
         // Only a job that ran alone is given up for a lost connection.
         boolean uncertain =
@@ -368,18 +368,16 @@ final class InFlight {
         return context.options().givesUp(failures, millis, lastSuccess > run.lastTry());
     }
 
-    /** Which jobs may run beside this one. */
+    /** Which jobs may run beside this one. One loss is rarely a job's fault, and two may be. */
     Suspicion suspicion(PartitionReader reader, long offset) {
-        if (!reader.cursor.isSuspect(offset)) {
+        int losses = reader.cursor.losses(offset); if (losses == 0) {
             return Suspicion.NONE;
         }
         int failures = reader.cursor.attempts(offset).failures();
         Suspicion byAttempts =
                 Suspicion.of(true, failures, context.options().retry().maximumAttempts());
-        return byAttempts == Suspicion.LAST_ATTEMPT
-                        && !givesUp(reader, offset, failures + 1, context.lastSuccess)
-                ? Suspicion.SUSPECT
-                : byAttempts;
+        if (byAttempts == Suspicion.LAST_ATTEMPT && givesUp(reader, offset, failures + 1, context.lastSuccess)) { return byAttempts; }
+        return byAttempts == Suspicion.NONE || losses == 1 ? Suspicion.NONE : Suspicion.SUSPECT;
     }
 
     /**

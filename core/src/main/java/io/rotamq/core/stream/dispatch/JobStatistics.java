@@ -66,7 +66,7 @@ final class JobStatistics {
                 isSampled(context)
                         ? context.sampler.activity(context.loop.clock().wallMillis())
                         : List.of(),
-                oldestWaiting(dispatchers, deliveries));
+                oldestWaiting(dispatchers, deliveries), JobStatus.AwayWorker.merge(dispatchers.stream().flatMap(each -> each.claims.away())));
     }
 
     static void reportMemory(SubscriptionContext context, List<PartitionDispatcher> dispatchers) {

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.dispatch;
 
+import io.rotamq.core.retry.Suspicion;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.stream.keys.AvailableKeys;
 import io.rotamq.core.stream.keys.DeferredRecords;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * blocked key delays no other. {@link KeyReader} fills the queues.
  */
 final class KeyDispatcher extends PartitionDispatcher {
+    /** How long a retry waits for another worker than the one that has failed it. */
+    private static final long MAX_AVOID_MILLIS = 5_000;
+
     private final Map<String, KeyQueue> keys = new HashMap<>();
     private final RetryingKeys delayed = new RetryingKeys(this);
     private final DeferredRecords deferred = new DeferredRecords();
@@ -93,7 +97,7 @@ final class KeyDispatcher extends PartitionDispatcher {
             }
             ConsumerState worker = owner.choose(queue.retryRule);
             if (worker == null && queue.retryRule != null && owner.hasCredit()) {
-                queues.setAside(queue);
+                queues.setAside(queue); limitWait(queue);
                 continue;
             }
             if (worker == null || !context.pace.admits()) {
@@ -119,6 +123,22 @@ final class KeyDispatcher extends PartitionDispatcher {
             }
         }
         return true;
+    }
+
+    private void limitWait(KeyQueue queue) {
+        if (queue.retryRule instanceof RetryRule.Avoid rule) {
+            context.after(MAX_AVOID_MILLIS, () -> lift(queue, rule));
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a later failure has a rule of its own
+    private void lift(KeyQueue queue, RetryRule rule) {
+        if (!isClosed() && queue.retryRule == rule && queue.state() == KeyQueue.State.AVAILABLE) {
+            available.forEach(each -> each.remove(queue));
+            queue.retryRule = null;
+            offer(queue);
+            context.wake.run();
+        }
     }
 
     /** The index of a key's owner, or {@link DeferredRecords#NO_OWNER}. */
@@ -203,6 +223,9 @@ final class KeyDispatcher extends PartitionDispatcher {
             queue.become(KeyQueue.State.HELD);
         } else if (owner >= 0) {
             queue.become(KeyQueue.State.AVAILABLE);
+            if (suspicion(queue.head()) != Suspicion.NONE && !(queue.retryRule instanceof RetryRule.Only)) {
+                queue.retryRule = new RetryRule.Apart();
+            }
             if (failsRepeatedly(queue.head())) {
                 available.get(owner).addRetry(queue);
             } else {

@@ -1,5 +1,7 @@
 package io.rotamq.core.stream.dispatch;
 
+import java.util.TreeSet;
+import io.rotamq.core.retry.Suspicion;
 import io.rotamq.core.stream.memory.ReadAhead;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionType;
@@ -29,6 +31,9 @@ final class OffsetDispatcher extends PartitionDispatcher {
     /** Only with {@code shared}; the other types keep the order. */
     private final RetryRotation<Retry> rotation = new RetryRotation<>();
 
+    /** Only with {@code shared}: they wait for a consumer that runs no other, and hold up no job. */
+    private final TreeSet<Long> suspects = new TreeSet<>();
+
     private final TreeMap<Long, ConsumerState> delayedBy = new TreeMap<>();
 
     /** Who has the records in flight, for the types with one active consumer. */
@@ -49,7 +54,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
     }
 
     @Override
-    boolean dispatch() {
+    boolean dispatch() { if (!suspects.isEmpty() && sendSuspect(suspects.first())) { return true; }
         long head = failed.isEmpty() ? reader.cursor.peek() : failed.element().offset;
         boolean rotates = failed.isEmpty() && !rotation.isEmpty();
         if ((head == waiting || rotates)
@@ -61,6 +66,29 @@ final class OffsetDispatcher extends PartitionDispatcher {
                 return false;
             }
         }
+        return true;
+    }
+
+    /** False if it has to wait. */
+    private boolean sendSuspect(long offset) {
+        ConsumerState consumer = context.consumers.freeOfSuspects();
+        if (consumer == null || !context.pace.admits()) {
+            return false;
+        }
+        StreamRecord record = load(offset);
+        if (record == null) {
+            return false;
+        }
+        if (reader.dropIfExpired(record)) {
+            withdraw(offset);
+            reader.cursor.acknowledge(offset);
+            return true;
+        }
+        if (!consumer.claim()) {
+            return false;
+        }
+        withdraw(offset);
+        send(record, consumer, null);
         return true;
     }
 
@@ -214,13 +242,13 @@ final class OffsetDispatcher extends PartitionDispatcher {
         held = !context.heldKeys(reader.partition.index()).isEmpty();
         int before = retrying();
         failed.removeIf(each -> !isRetained(each.offset));
-        rotation.removeIf(offset -> !isRetained(offset));
+        rotation.removeIf(offset -> !isRetained(offset)); suspects.removeIf(offset -> !isRetained(offset));
         charge((long) (retrying() - before) * ReadAhead.ENTRY_BYTES);
         delayedBy.keySet().removeIf(offset -> !isRetained(offset));
     }
 
     private int retrying() {
-        return failed.size() + rotation.size();
+        return failed.size() + rotation.size() + suspects.size();
     }
 
     @Override
@@ -230,7 +258,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
 
     private void requeue(long offset, @Nullable ConsumerState previous) {
         Retry retry = new Retry(offset, previous);
-        if (context.definition().type() == SubscriptionType.SHARED && failsRepeatedly(offset)) {
+        boolean shared = context.definition().type() == SubscriptionType.SHARED; if (shared && suspicion(offset) != Suspicion.NONE) { suspects.add(offset); } else if (shared && failsRepeatedly(offset)) {
             rotation.add(offset, retry);
         } else {
             failed.add(retry);
@@ -271,7 +299,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
     }
 
     private boolean withdraw(long offset) {
-        boolean found = rotation.remove(offset) || failed.removeIf(each -> each.offset == offset);
+        boolean found = suspects.remove(offset) || rotation.remove(offset) || failed.removeIf(each -> each.offset == offset);
         charge(found ? -ReadAhead.ENTRY_BYTES : 0);
         return found;
     }

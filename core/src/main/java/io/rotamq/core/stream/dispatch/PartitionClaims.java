@@ -1,5 +1,7 @@
 package io.rotamq.core.stream.dispatch;
 
+import io.rotamq.core.stream.model.JobStatus.AwayWorker;
+import io.rotamq.core.retry.LikeliestCause;
 import io.rotamq.core.job.JobName;
 import io.rotamq.core.job.JobResult;
 import io.rotamq.core.strategy.Rendezvous;
@@ -158,11 +160,8 @@ final class PartitionClaims {
         return lease == null || leases.isStored(lease.worker());
     }
 
-    /** How many jobs each worker has that is away. */
-    Map<PartitionLeases.Away, Long> away() {
-        Map<PartitionLeases.Away, Long> away = new LinkedHashMap<>();
-        leases.away(context.loop.now()).forEach(each -> away.put(each, of(each.worker()).count()));
-        return away;
+    Stream<AwayWorker> away() {
+        return leases.away(context.loop.now()).map(each -> new AwayWorker(each.clientId(), (int) of(each.worker()).count(), each.millisLeft()));
     }
 
     void receive(LeaseReport report, Consumer<LeaseConfirmation> reply) {
@@ -255,8 +254,7 @@ final class PartitionClaims {
             }
         }
         for (RecordDelivery each : unnamed.values()) {
-            if (!each.ended && each.isBehind(report.id())) {
-                deliveries.conclude(each, JobResult.Kind.UNSENT.result());
+            if (!each.ended && each.isBehind(report.id())) { returnUnnamed(each);
             }
         }
         if (refused.isEmpty()) {
@@ -274,6 +272,19 @@ final class PartitionClaims {
         if (!leases.isStored(report.id().worker()) || report.mark().report() == 1) {
             confirm();
         }
+    }
+
+    /** It has not begun. But its mere arrival may be what keeps ending the connection. */
+    private void returnUnnamed(RecordDelivery delivery) {
+        boolean blamed = delivery.loss().kind() == JobResult.Kind.LOST;
+        if (blamed && cursor.losses(delivery.offset) >= LikeliestCause.REPEATED) {
+            deliveries.conclude(delivery, delivery.loss());
+            return;
+        }
+        if (blamed) {
+            cursor.countLoss(delivery.offset);
+        }
+        deliveries.conclude(delivery, JobResult.Kind.UNSENT.result());
     }
 
     /**

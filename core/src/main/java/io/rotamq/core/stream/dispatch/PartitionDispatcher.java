@@ -165,7 +165,7 @@ abstract class PartitionDispatcher {
         LeaseId lease = to.consumer.lease();
         JobName name = lease == null ? null : claims.name(lease.worker(), record.offset(), attempt);
         byte[] all = properties.of(record, attempt, to.consumer);
-        Publish publish =
+        Suspicion suspicion = suspicion(record.offset()); Publish publish =
                 new Publish(
                         record.topic(),
                         record.payload(),
@@ -179,7 +179,7 @@ abstract class PartitionDispatcher {
                                         ? all
                                         : UserProperties.append(
                                                 all, ConnectionJobs.PROPERTY, name.toString()),
-                                suspicion(record.offset())));
+                                suspicion));
 
         inFlight++;
         to.running++;
@@ -188,7 +188,7 @@ abstract class PartitionDispatcher {
         retries.supersede(record.offset());
         RecordDelivery delivery = deliveries.begin(this, record.offset(), to, key);
         delivery.lease = lease;
-        delivery.name = name;
+        delivery.name = name; delivery.suspect = suspicion != Suspicion.NONE; to.suspects += delivery.suspect ? 1 : 0;
         delivery.expiry = publish.messageExpiry();
         delivery.redriven = RedrivenJob.of(record);
         DispatchTrace.chose(delivery, publish.topic());
@@ -234,7 +234,7 @@ abstract class PartitionDispatcher {
     void suspend(RecordDelivery delivery) {
         assert inFlight > 0;
         inFlight--;
-        delivery.consumer.running--;
+        delivery.consumer.running--; delivery.consumer.suspects -= delivery.suspect ? 1 : 0;
         context.pace.ended();
         suspended++;
         charge(ReadAhead.ENTRY_BYTES);

@@ -31,7 +31,8 @@ final class RecordDelivery implements JobListener {
     /** Set if it was redriven, since its id is then not that of its offset. */
     @Nullable RedrivenJob redriven;
 
-    boolean ended;
+    boolean suspect;
+boolean ended;
 
     /** Both set if its worker has a lease. */
     @Nullable LeaseId lease;

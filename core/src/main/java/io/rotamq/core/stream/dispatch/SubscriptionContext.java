@@ -185,7 +185,7 @@ final class SubscriptionContext implements FailingJobs.Host {
     /** A worker has reported a job as done. */
     void succeeded() {
         count(SubscriptionCounter.ACKNOWLEDGED);
-        lastSuccess = loop.clock().wallMillis();
+        lastSuccess = wallNow;
     }
 
     /** Cancels a count by omitting the next one, since a counter must not fall. */

@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.model;
 
+import java.util.TreeMap;
 import io.rotamq.core.stream.idle.WorkerActivity;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param running the oldest jobs, at most {@link #LISTED}
  * @param activity each node's samples of the workers; only under the affinity {@code hash}
  * @param oldestWaiting the age in milliseconds of the oldest unfinished job that no worker has
+ * @param away the workers that have a lease and no connection
  */
 public record JobStatus(
         long jobTimeMicros,
@@ -23,17 +25,39 @@ public record JobStatus(
         List<RunningJob> running,
         List<ConsumerJobs> consumers,
         List<WorkerActivity> activity,
-        long oldestWaiting) {
+        long oldestWaiting, List<AwayWorker> away) {
 
-    public static final JobStatus NONE = new JobStatus(0, 0, List.of(), List.of(), List.of(), 0);
+    public static final JobStatus NONE = new JobStatus(0, 0, List.of(), List.of(), List.of(), 0, List.of());
     public static final int LISTED = 50;
 
     public JobStatus with(List<WorkerActivity> samples) {
-        return new JobStatus(jobTimeMicros, runnable, running, consumers, samples, oldestWaiting);
+        return new JobStatus(jobTimeMicros, runnable, running, consumers, samples, oldestWaiting, away);
     }
 
     public JobStatus withOldestWaiting(long age) {
-        return new JobStatus(jobTimeMicros, runnable, running, consumers, activity, age);
+        return new JobStatus(jobTimeMicros, runnable, running, consumers, activity, age, away); }
+
+    public JobStatus withAway(List<AwayWorker> workers) {
+        return new JobStatus(jobTimeMicros, runnable, running, consumers, activity, oldestWaiting, workers);
+    }
+
+    /**
+     * A worker whose jobs wait for it.
+     *
+     * @param jobs those that are known; after a restart or an election only the worker knows them
+     * @param millisLeft until they go to others
+     */
+    public record AwayWorker(String clientId, int jobs, long millisLeft) {
+        /** One for each client identifier, from those of several partitions. */
+        public static List<AwayWorker> merge(Stream<AwayWorker> parts) {
+            Map<String, AwayWorker> byId = new TreeMap<>();
+            parts.forEach(each -> byId.merge(each.clientId, each, AwayWorker::plus));
+            return List.copyOf(byId.values());
+        }
+
+        private AwayWorker plus(AwayWorker other) {
+            return new AwayWorker(clientId, jobs + other.jobs, Math.max(millisLeft, other.millisLeft));
+        }
     }
 
     /**
@@ -85,6 +109,6 @@ public record JobStatus(
                         .toList(),
                 List.copyOf(byId.values()),
                 Stream.concat(activity.stream(), other.activity.stream()).toList(),
-                Math.max(oldestWaiting, other.oldestWaiting));
+                Math.max(oldestWaiting, other.oldestWaiting), AwayWorker.merge(Stream.concat(away.stream(), other.away.stream())));
     }
 }

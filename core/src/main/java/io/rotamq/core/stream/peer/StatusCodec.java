@@ -63,7 +63,7 @@ public final class StatusCodec {
         out.list(
                 status.subscriptions(),
                 each -> out.number(each.definition().id()).number(each.jobs().oldestWaiting()));
-        out.list(status.partitions(), each -> out.number(each.purged()));
+        out.list(status.partitions(), each -> out.number(each.purged())); out.list(status.subscriptions(), each -> out.number(each.definition().id()).list(each.jobs().away(), worker -> writeAway(out, worker)));
     }
 
     /** Leaves out subscriptions that the definition does not have. */
@@ -104,6 +104,9 @@ public final class StatusCodec {
         if (in.hasMore()) {
             Iterator<PartitionStatus> each = partitions.iterator();
             partitions = in.list(() -> withPurged(each.next(), in.number()));
+        }
+        if (in.hasMore()) {
+            in.list(() -> Map.entry(in.number(), in.list(() -> readAway(in)))).forEach(each -> jobs.computeIfPresent(each.getKey(), (_, old) -> old.withAway(each.getValue())));
         }
         return new StreamStatus(
                 stream,
@@ -192,8 +195,14 @@ public final class StatusCodec {
                                         in.number(),
                                         in.flag(),
                                         in.flag())),
-                List.of(),
-                0);
+                List.of(), 0, List.of()); }
+
+    private static void writeAway(Encoder out, JobStatus.AwayWorker worker) {
+        out.text(worker.clientId()).number(worker.jobs()).number(worker.millisLeft());
+    }
+
+    private static JobStatus.AwayWorker readAway(Decoder in) {
+        return new JobStatus.AwayWorker(in.text(), in.integer(), in.number());
     }
 
     private static void writeActivity(Encoder out, WorkerActivity worker) {
