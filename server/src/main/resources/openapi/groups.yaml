@@ -365,7 +365,7 @@ components:
     GroupDetails:
       allOf: [{$ref: "#/components/schemas/GroupTotals"}, {$ref: "#/components/schemas/Page"}]
       type: object
-      required: [settings, strategies, read-only, members, jobs, cursors]
+      required: [settings, strategies, read-only, members, jobs, away, cursors]
       properties:
         settings: {$ref: "#/components/schemas/GroupSettings"}
         automatic: {type: array, description: "The keys of the options that are auto. In settings they have the value that auto starts from, which is a limit if it is sent back", items: {type: string}}
@@ -376,11 +376,19 @@ components:
         read-only: {type: [string, "null"], description: Why its options cannot be changed here}
         members: {type: array, items: {$ref: "#/components/schemas/GroupMember"}}
         jobs: {type: array, description: The oldest running jobs of a durable group, items: {$ref: "#/components/schemas/GroupJob"}}
+        away: {type: array, description: The workers without a connection whose lease has not ended, items: {$ref: "#/components/schemas/AwayWorker"}}
         cursors: {type: array, items: {$ref: "#/components/schemas/PartitionCursor"}}
         command: {type: string, description: Starts a worker}
         to: {type: string, description: After a seek or a replay}
         moved: {$ref: "#/components/schemas/Moved"}
         warnings: {type: array, description: After a change, items: {type: string}}
+    AwayWorker:
+      type: object
+      required: [client-id, jobs, lease-left-seconds]
+      properties:
+        client-id: {type: string}
+        jobs: {type: integer, description: "The jobs that wait for it. After a restart or an election they are not known, and their whole partitions wait"}
+        lease-left-seconds: {type: number, description: The time until its jobs go to other workers}
     GroupJob:
       type: object
       required: [client-id, partition, offset, key, attempt, running-seconds]

@@ -168,10 +168,12 @@ public final class ShardDrain {
                 : worker;
     }
 
-    /** A worker with a lease takes its jobs to another node. */
-    private static int unfinished(SessionEntry entry) {
+    /** In a cluster, a worker with a lease takes its jobs to another node. */
+    private int unfinished(SessionEntry entry) {
         SourceDeliveries deliveries = entry.session().sourceDeliveries();
-        return deliveries.keepsJobsWithoutConnection() ? 0 : deliveries.unfinished();
+        return sessions.cluster() != null && deliveries.keepsJobsWithoutConnection()
+                ? 0
+                : deliveries.unfinished();
     }
 
     /** Disconnects a worker whose jobs are finished, or whose time is up. */

@@ -163,7 +163,8 @@ public final class ConnectionJobs {
 
     /** The worker has sent DISCONNECT. */
     public void release() {
-        released = true;
+        released = lease != null;
+        givenBack |= released;
     }
 
     public void connectionEnded() {
@@ -178,6 +179,11 @@ public final class ConnectionJobs {
         } else if (lease != null) {
             lease.ended(givenBack ? ConnectionLease.End.SPARED : ConnectionLease.End.LOST);
         }
+    }
+
+    /** Whether its jobs may run on in the worker although it has ended. */
+    boolean isOutlasted() {
+        return lease != null && !released;
     }
 
     /** Whether a suspect runs or a job is held, so that new jobs must go through {@link #held}. */

@@ -196,9 +196,9 @@ public final class JobTracker {
     void connectionEnded(int running, @Nullable Job suspect, boolean givenBack) {
         boolean charges = !givenBack && !evicting && unanswered == null && !host.hasLeft();
         Job blamed = suspect == null ? likeliestCause() : suspect;
-        // Under a lease the job runs on, so it is not given back.
+        boolean runsOn = hasLease() && Objects.requireNonNull(connection).isOutlasted();
         JobResult uncharged =
-                givenBack && !hasLease()
+                givenBack && !runsOn
                         ? JobResult.givenBack()
                         : (evicting ? Kind.EVICTED : Kind.RETURNED).result();
         for (Job job = first; job != null; job = first) {

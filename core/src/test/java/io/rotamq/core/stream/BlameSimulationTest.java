@@ -1,7 +1,5 @@
 package io.rotamq.core.stream;
 
-import java.util.HashMap;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.Node;
@@ -14,8 +12,10 @@ import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,7 +123,8 @@ class BlameSimulationTest {
                 }
                 any = true;
                 assertThat(running)
-                        .filteredOn(each -> deaths.getOrDefault(each.payload(), 0) > (durable ? 1 : 0))
+                        .filteredOn(
+                                each -> deaths.getOrDefault(each.payload(), 0) > (durable ? 1 : 0))
                         .hasSizeLessThan(2);
                 Seen job = running.get(random.nextInt(running.size()));
                 if (poison.contains(job.payload())) {

@@ -80,6 +80,7 @@ public final class GroupMetrics implements MetricsSource {
                     each.deadLetters());
             scale(series, state);
             failing(series, state.failing());
+            away(series, state.status());
 
             disk(series, groups.find(each.name()));
             members(series, snapshot.members());
@@ -179,6 +180,13 @@ public final class GroupMetrics implements MetricsSource {
                 "job_time_seconds",
                 "Recent mean time of a job; NaN until one has ended",
                 seconds(load.jobTime()));
+    }
+
+    private static void away(MetricsSink series, @Nullable SubscriptionStatus status) {
+        series.gauge(
+                "away_workers",
+                "Workers without a connection whose lease has not ended",
+                status == null ? 0 : status.jobs().away().size());
     }
 
     private static void failing(MetricsSink series, SubscriptionStatus.Failing failing) {

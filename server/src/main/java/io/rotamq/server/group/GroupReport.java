@@ -82,9 +82,11 @@ final class GroupReport {
         StreamDefinition stream = group.stream();
         Map<String, JobStatus.ConsumerJobs> consumers = new HashMap<>();
         ArrayNode jobs = view.putArray("jobs");
+        ArrayNode away = view.putArray("away");
         if (status != null) {
             status.jobs().consumers().forEach(each -> consumers.put(each.clientId(), each));
             status.jobs().running().forEach(job -> job(jobs.addObject(), job));
+            status.jobs().away().forEach(worker -> away(away.addObject(), worker));
         }
         ArrayNode listed = view.putArray("members");
         for (MemberSnapshot member : members) {
@@ -265,5 +267,11 @@ final class GroupReport {
                 .put("key", job.key())
                 .put("attempt", job.attempt())
                 .put("running-seconds", GroupFigures.seconds((double) job.age()));
+    }
+
+    private static void away(ObjectNode view, JobStatus.AwayWorker worker) {
+        view.put("client-id", worker.clientId())
+                .put("jobs", worker.jobs())
+                .put("lease-left-seconds", GroupFigures.seconds((double) worker.millisLeft()));
     }
 }

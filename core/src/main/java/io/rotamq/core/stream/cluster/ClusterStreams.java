@@ -1,8 +1,8 @@
 package io.rotamq.core.stream.cluster;
 
-import io.rotamq.core.port.GroupOption;
-import io.rotamq.core.job.ConnectionLease;
 import io.rotamq.core.cluster.Cluster;
+import io.rotamq.core.job.ConnectionLease;
+import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.replica.Slots;
 import io.rotamq.core.stream.OwnedPartitions;
@@ -130,7 +130,8 @@ public final class ClusterStreams implements StreamBackend {
         Catalog before = streams.catalog();
         // A trial, to refuse at once what is invalid.
         List<Consumer<Callback<Boolean>>> checks = new ArrayList<>();
-        Catalog trial = change.apply(before).resolve(before, () -> 0); checkLeases(trial);
+        Catalog trial = change.apply(before).resolve(before, () -> 0);
+        checkLeases(trial);
         for (StreamDefinition next : trial.streams()) {
             for (SubscriptionDefinition added : before.missing(next)) {
                 checks.add(startCheck(next, added.start()));
@@ -146,16 +147,22 @@ public final class ClusterStreams implements StreamBackend {
 
     @Override
     public void check(Catalog after, Catalog before) throws StreamException {
-        checkLeases(after); SlotPlanner.checkLimit(before, after, node.assignments.limit());
+        checkLeases(after);
+        SlotPlanner.checkLimit(before, after, node.assignments.limit());
         node.catalog.checkSize(after);
     }
 
     /** A node of 1.2 would drop the option with its next change of the catalog. */
     private void checkLeases(Catalog after) throws StreamException {
         List<String> older = cluster.nodesBelow(ConnectionLease.FEATURE_LEVEL);
-        boolean set = after.streams().stream().flatMap(each -> each.subscriptions().stream()).anyMatch(each -> !each.options().isDefault(GroupOption.LEASE));
+        boolean set =
+                after.streams().stream()
+                        .flatMap(each -> each.subscriptions().stream())
+                        .anyMatch(each -> !each.options().isDefault(GroupOption.LEASE));
         if (set && !older.isEmpty()) {
-            throw StreamException.conflict("lease needs a newer RotaMQ on every node; upgrade " + String.join(", ", older));
+            throw StreamException.conflict(
+                    "lease needs a newer RotaMQ on every node; upgrade "
+                            + String.join(", ", older));
         }
     }
 

@@ -17,6 +17,9 @@ final class ConsumerState {
     /** Its connection is gone. */
     boolean lost;
 
+    /** Its lease has ended, and its node has not reported since. */
+    boolean expired;
+
     /** A message has been charged with the loss of its connection. */
     boolean charged;
 
@@ -26,8 +29,8 @@ final class ConsumerState {
     /** Its deliveries from this node that have not ended. */
     int running;
 
- /** The suspects among them. */
- int suspects;
+    /** The suspects among them. */
+    int suspects;
 
     /** The number of its latest delivery, among those of all consumers. Joining counts as one. */
     long lastDelivery;
@@ -40,7 +43,7 @@ final class ConsumerState {
     }
 
     boolean hasCredit() {
-        return !lost && consumer.hasCredit();
+        return !lost && !expired && consumer.hasCredit();
     }
 
     boolean isAllowedBy(RetryRule rule) {
@@ -48,6 +51,6 @@ final class ConsumerState {
     }
 
     boolean claim() {
-        return !lost && consumer.claim();
+        return !lost && !expired && consumer.claim();
     }
 }

@@ -107,7 +107,10 @@ final class Consumers {
 
     /** Of those with credit that run no suspect, the one with the fewest jobs. */
     @Nullable ConsumerState freeOfSuspects() {
-        return all.stream().filter(each -> each.suspects == 0 && each.hasCredit()).min(Comparator.comparingInt(each -> each.running)).orElse(null);
+        return all.stream()
+                .filter(each -> each.suspects == 0 && each.hasCredit())
+                .min(Comparator.comparingInt(each -> each.running))
+                .orElse(null);
     }
 
     /** Whom {@link #claimNext} would return. */

@@ -291,11 +291,19 @@ final class Cursor implements PartitionProgress.Position {
         return offset < scan;
     }
 
-    int losses(long offset) { return losses.isEmpty() ? 0 : losses.getOrDefault(offset, 0); }
+    int losses(long offset) {
+        return losses.isEmpty() ? 0 : losses.getOrDefault(offset, 0);
+    }
 
-    void countLoss(long offset) { losses.merge(offset, 1, Integer::sum); }
+    void countLoss(long offset) {
+        losses.merge(offset, 1, Integer::sum);
+    }
 
-    void clearLosses(long offset) { if (!losses.isEmpty()) { losses.remove(offset); } }
+    void clearLosses(long offset) {
+        if (!losses.isEmpty()) {
+            losses.remove(offset);
+        }
+    }
 
     Attempts endAttempt(long offset, boolean failed) {
         Attempts before = attempts(offset);

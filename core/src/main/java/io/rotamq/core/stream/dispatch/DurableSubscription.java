@@ -309,7 +309,7 @@ public final class DurableSubscription {
         for (int i = 0; i < count; i++) {
             int index = (firstTurn + i) % count;
             PartitionDispatcher each = byPartition[index];
-            if (each != null && group.mayDispatch(index) && each.claims.isReady()) {
+            if (each != null && mayDispatch(each)) {
                 turns.add(each);
             }
         }
@@ -329,6 +329,11 @@ public final class DurableSubscription {
             turns.clear();
             wake();
         }
+    }
+
+    private boolean mayDispatch(PartitionDispatcher dispatcher) {
+        return group.mayDispatch(dispatcher.reader.partition.index())
+                && dispatcher.claims.isReady();
     }
 
     private void refreshConsumers() {
@@ -415,10 +420,7 @@ public final class DurableSubscription {
     public Optional<DispatchPreview> preview(int partition, String key) {
         refreshConsumers();
         return Optional.ofNullable(byPartition[partition])
-                .map(
-                        each ->
-                                DispatchPreview.of(
-                                        each, key, awaitsBacklog || !group.mayDispatch(partition)));
+                .map(each -> DispatchPreview.of(each, key, awaitsBacklog || !mayDispatch(each)));
     }
 
     /** Null unless this node serves the partition. */

@@ -370,13 +370,17 @@ final class InFlight {
 
     /** Which jobs may run beside this one. One loss is rarely a job's fault, and two may be. */
     Suspicion suspicion(PartitionReader reader, long offset) {
-        int losses = reader.cursor.losses(offset); if (losses == 0) {
+        int losses = reader.cursor.losses(offset);
+        if (losses == 0) {
             return Suspicion.NONE;
         }
         int failures = reader.cursor.attempts(offset).failures();
         Suspicion byAttempts =
                 Suspicion.of(true, failures, context.options().retry().maximumAttempts());
-        if (byAttempts == Suspicion.LAST_ATTEMPT && givesUp(reader, offset, failures + 1, context.lastSuccess)) { return byAttempts; }
+        if (byAttempts == Suspicion.LAST_ATTEMPT
+                && givesUp(reader, offset, failures + 1, context.lastSuccess)) {
+            return byAttempts;
+        }
         return byAttempts == Suspicion.NONE || losses == 1 ? Suspicion.NONE : Suspicion.SUSPECT;
     }
 

@@ -66,7 +66,9 @@ final class JobStatistics {
                 isSampled(context)
                         ? context.sampler.activity(context.loop.clock().wallMillis())
                         : List.of(),
-                oldestWaiting(dispatchers, deliveries), JobStatus.AwayWorker.merge(dispatchers.stream().flatMap(each -> each.claims.away())));
+                oldestWaiting(dispatchers, deliveries),
+                JobStatus.AwayWorker.merge(
+                        dispatchers.stream().flatMap(each -> each.claims.away())));
     }
 
     static void reportMemory(SubscriptionContext context, List<PartitionDispatcher> dispatchers) {

@@ -1,7 +1,7 @@
 package io.rotamq.core.stream.dispatch;
 
-import io.rotamq.core.retry.Suspicion;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.retry.Suspicion;
 import io.rotamq.core.stream.keys.AvailableKeys;
 import io.rotamq.core.stream.keys.DeferredRecords;
 import io.rotamq.core.stream.keys.KeyInvariants;
@@ -97,7 +97,8 @@ final class KeyDispatcher extends PartitionDispatcher {
             }
             ConsumerState worker = owner.choose(queue.retryRule);
             if (worker == null && queue.retryRule != null && owner.hasCredit()) {
-                queues.setAside(queue); limitWait(queue);
+                queues.setAside(queue);
+                limitWait(queue);
                 continue;
             }
             if (worker == null || !context.pace.admits()) {
@@ -223,7 +224,8 @@ final class KeyDispatcher extends PartitionDispatcher {
             queue.become(KeyQueue.State.HELD);
         } else if (owner >= 0) {
             queue.become(KeyQueue.State.AVAILABLE);
-            if (suspicion(queue.head()) != Suspicion.NONE && !(queue.retryRule instanceof RetryRule.Only)) {
+            if (suspicion(queue.head()) != Suspicion.NONE
+                    && !(queue.retryRule instanceof RetryRule.Only)) {
                 queue.retryRule = new RetryRule.Apart();
             }
             if (failsRepeatedly(queue.head())) {

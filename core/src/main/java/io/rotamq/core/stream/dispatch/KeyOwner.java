@@ -37,10 +37,12 @@ final class KeyOwner {
     /**
      * Of those with a free slot, the one with the fewest running jobs; null if none is free.
      *
-     * @param rule for a retry; unless it keeps suspects apart, it does not count if it allows none of these workers
+     * @param rule for a retry; unless it keeps suspects apart, it does not count if it allows none
+     *     of these workers
      */
     @Nullable ConsumerState choose(@Nullable RetryRule rule) {
-        RetryRule binding = rule instanceof RetryRule.Apart || (rule != null && allowsAny(rule)) ? rule : null;
+        RetryRule binding =
+                rule instanceof RetryRule.Apart || (rule != null && allowsAny(rule)) ? rule : null;
         ConsumerState best = null;
         for (ConsumerState each : workers) {
             if ((best == null || precedes(each, best, rule != null))

@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.dispatch;
 
-import java.util.TreeSet;
 import io.rotamq.core.retry.Suspicion;
 import io.rotamq.core.stream.memory.ReadAhead;
 import io.rotamq.core.stream.model.StreamRecord;
@@ -9,6 +8,7 @@ import io.rotamq.core.stream.pace.RetryRotation;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +31,9 @@ final class OffsetDispatcher extends PartitionDispatcher {
     /** Only with {@code shared}; the other types keep the order. */
     private final RetryRotation<Retry> rotation = new RetryRotation<>();
 
-    /** Only with {@code shared}: they wait for a consumer that runs no other, and hold up no job. */
+    /**
+     * Only with {@code shared}: they wait for a consumer that runs no other, and hold up no job.
+     */
     private final TreeSet<Long> suspects = new TreeSet<>();
 
     private final TreeMap<Long, ConsumerState> delayedBy = new TreeMap<>();
@@ -54,7 +56,10 @@ final class OffsetDispatcher extends PartitionDispatcher {
     }
 
     @Override
-    boolean dispatch() { if (!suspects.isEmpty() && sendSuspect(suspects.first())) { return true; }
+    boolean dispatch() {
+        if (!suspects.isEmpty() && sendSuspect(suspects.first())) {
+            return true;
+        }
         long head = failed.isEmpty() ? reader.cursor.peek() : failed.element().offset;
         boolean rotates = failed.isEmpty() && !rotation.isEmpty();
         if ((head == waiting || rotates)
@@ -242,7 +247,8 @@ final class OffsetDispatcher extends PartitionDispatcher {
         held = !context.heldKeys(reader.partition.index()).isEmpty();
         int before = retrying();
         failed.removeIf(each -> !isRetained(each.offset));
-        rotation.removeIf(offset -> !isRetained(offset)); suspects.removeIf(offset -> !isRetained(offset));
+        rotation.removeIf(offset -> !isRetained(offset));
+        suspects.removeIf(offset -> !isRetained(offset));
         charge((long) (retrying() - before) * ReadAhead.ENTRY_BYTES);
         delayedBy.keySet().removeIf(offset -> !isRetained(offset));
     }
@@ -258,7 +264,10 @@ final class OffsetDispatcher extends PartitionDispatcher {
 
     private void requeue(long offset, @Nullable ConsumerState previous) {
         Retry retry = new Retry(offset, previous);
-        boolean shared = context.definition().type() == SubscriptionType.SHARED; if (shared && suspicion(offset) != Suspicion.NONE) { suspects.add(offset); } else if (shared && failsRepeatedly(offset)) {
+        boolean shared = context.definition().type() == SubscriptionType.SHARED;
+        if (shared && suspicion(offset) != Suspicion.NONE) {
+            suspects.add(offset);
+        } else if (shared && failsRepeatedly(offset)) {
             rotation.add(offset, retry);
         } else {
             failed.add(retry);
@@ -299,7 +308,10 @@ final class OffsetDispatcher extends PartitionDispatcher {
     }
 
     private boolean withdraw(long offset) {
-        boolean found = suspects.remove(offset) || rotation.remove(offset) || failed.removeIf(each -> each.offset == offset);
+        boolean found =
+                suspects.remove(offset)
+                        || rotation.remove(offset)
+                        || failed.removeIf(each -> each.offset == offset);
         charge(found ? -ReadAhead.ENTRY_BYTES : 0);
         return found;
     }

@@ -1,15 +1,15 @@
 package io.rotamq.core.stream.dispatch;
 
-import io.rotamq.core.stream.model.JobStatus.AwayWorker;
-import io.rotamq.core.retry.LikeliestCause;
 import io.rotamq.core.job.JobName;
 import io.rotamq.core.job.JobResult;
+import io.rotamq.core.retry.LikeliestCause;
 import io.rotamq.core.strategy.Rendezvous;
 import io.rotamq.core.stream.lease.LeaseConfirmation;
 import io.rotamq.core.stream.lease.LeaseId;
 import io.rotamq.core.stream.lease.LeaseReport;
 import io.rotamq.core.stream.lease.PartitionLeases;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.JobStatus.AwayWorker;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.peer.PeerMessage.Attempt;
@@ -50,6 +50,9 @@ final class PartitionClaims {
     /** What sends the confirmation of each connection's latest report, after the next save. */
     private Map<LeaseId, Runnable> unconfirmed = new LinkedHashMap<>();
 
+    /** By worker and name, the deliveries in flight that are under a lease. */
+    private final Map<Long, Map<JobName, RecordDelivery>> leased = new HashMap<>();
+
     private boolean applying;
     private boolean saving;
     private long nextSave = Long.MIN_VALUE;
@@ -72,7 +75,7 @@ final class PartitionClaims {
         leases.awaitClaims(context.loop.now());
         for (long offset : cursor.takeHandedOver()) {
             cursor.withhold(offset);
-            dispatcher.adopt(offset, "", EarlierConsumer.state("", null), null);
+            dispatcher.adopt(offset, "", EarlierConsumer.state("", null), false);
         }
     }
 
@@ -94,8 +97,19 @@ final class PartitionClaims {
         return deliveries.stream().filter(each -> each.dispatcher.equals(dispatcher));
     }
 
-    private Stream<RecordDelivery> of(long worker) {
-        return own().filter(each -> each.lease != null && each.lease.worker() == worker);
+    void began(RecordDelivery delivery, LeaseId lease, JobName name) {
+        delivery.lease = lease;
+        delivery.name = name;
+        leased.computeIfAbsent(lease.worker(), _ -> new LinkedHashMap<>()).put(name, delivery);
+    }
+
+    void ended(RecordDelivery delivery, LeaseId lease) {
+        of(lease.worker()).remove(delivery.name);
+    }
+
+    private Map<JobName, RecordDelivery> of(long worker) {
+        Map<JobName, RecordDelivery> found = leased.get(worker);
+        return found == null ? new HashMap<>() : found;
     }
 
     /** Leaves the jobs without a lease to the next leader; the last save follows. */
@@ -145,8 +159,11 @@ final class PartitionClaims {
 
     private void expire() {
         long now = context.loop.now();
-        for (long worker : leases.expire(now, each -> of(each).findAny().isPresent())) {
-            of(worker).toList().forEach(each -> deliveries.conclude(each, each.loss()));
+        for (long worker : leases.expire(now, each -> !of(each).isEmpty())) {
+            List.copyOf(of(worker).values())
+                    .forEach(each -> deliveries.conclude(each, each.loss()));
+            leased.remove(worker);
+            setExpired(worker, true);
         }
         boolean before = ready;
         ready = !leases.awaitsAny(now) && context.consumers.all().stream().allMatch(this::isStored);
@@ -157,16 +174,38 @@ final class PartitionClaims {
 
     private boolean isStored(ConsumerState consumer) {
         LeaseId lease = consumer.consumer.lease();
-        return lease == null || leases.isStored(lease.worker());
+        return lease == null || consumer.expired || leases.isStored(lease);
+    }
+
+    /**
+     * A node that stands still keeps its consumers for a while, and they must not hold up others.
+     */
+    private void setExpired(long worker, boolean expired) {
+        for (ConsumerState each : context.consumers.all()) {
+            LeaseId lease = each.consumer.lease();
+            if (lease != null && lease.worker() == worker) {
+                each.expired = expired;
+            }
+        }
     }
 
     Stream<AwayWorker> away() {
-        return leases.away(context.loop.now()).map(each -> new AwayWorker(each.clientId(), (int) of(each.worker()).count(), each.millisLeft()));
+        return leases.away(context.loop.now())
+                .map(
+                        each ->
+                                new AwayWorker(
+                                        each.clientId(),
+                                        of(each.worker()).size(),
+                                        each.millisLeft()));
     }
 
     void receive(LeaseReport report, Consumer<LeaseConfirmation> reply) {
         long unique = Rendezvous.mix(context.loop.clock().wallMillis()) ^ context.subscription();
         if (leases.renew(report, context.loop.now(), unique)) {
+            if (!leases.isStored(report.id())) {
+                setExpired(report.id().worker(), false);
+                ready &= report.state() != LeaseReport.State.CONNECTED;
+            }
             // Each report is complete, so of those that wait only the latest matters.
             reports.removeIf(each -> each.report().id().worker() == report.id().worker());
             reports.add(new Received(report, reply));
@@ -181,7 +220,7 @@ final class PartitionClaims {
             return;
         }
         applying = true;
-        Map<JobName, RecordDelivery> known = deliveriesOf(next.report());
+        Map<JobName, RecordDelivery> known = of(next.report().id().worker());
         long worker = next.report().id().worker();
         List<Long> offsets =
                 Stream.concat(
@@ -216,12 +255,6 @@ final class PartitionClaims {
                         }));
     }
 
-    private Map<JobName, RecordDelivery> deliveriesOf(LeaseReport report) {
-        Map<JobName, RecordDelivery> byName = new LinkedHashMap<>();
-        of(report.id().worker()).forEach(each -> byName.put(each.name, each));
-        return byName;
-    }
-
     /** Whether this cursor has given that name to the worker, and the job is unfinished. */
     private boolean isOpen(long worker, JobName name) {
         return name.partition() == partition
@@ -233,7 +266,7 @@ final class PartitionClaims {
 
     private void apply(Received received, Map<Long, StreamRecord> records) {
         LeaseReport report = received.report();
-        Map<JobName, RecordDelivery> unnamed = deliveriesOf(report);
+        Map<JobName, RecordDelivery> unnamed = new LinkedHashMap<>(of(report.id().worker()));
         for (LeaseReport.Result each : report.results()) {
             RecordDelivery delivery = unnamed.remove(each.name());
             if (delivery == null && each.result().kind() != JobResult.Kind.UNSENT) {
@@ -243,20 +276,7 @@ final class PartitionClaims {
                 deliveries.ended(delivery, each.result());
             }
         }
-        List<JobName> refused = new ArrayList<>();
-        for (JobName name : report.running()) {
-            RecordDelivery delivery = unnamed.remove(name);
-            delivery = delivery == null ? adopt(report, name, null, records) : delivery;
-            if (delivery != null) {
-                delivery.granted();
-            } else if (name.partition() == partition) {
-                refused.add(name);
-            }
-        }
-        for (RecordDelivery each : unnamed.values()) {
-            if (!each.ended && each.isBehind(report.id())) { returnUnnamed(each);
-            }
-        }
+        List<JobName> refused = grant(report, unnamed, records);
         if (refused.isEmpty()) {
             leases.claimed(report.id().worker());
         }
@@ -268,10 +288,35 @@ final class PartitionClaims {
                         refused,
                         List.copyOf(dispatcher.givingUp));
         unconfirmed.put(report.id(), () -> received.reply().accept(confirmation));
-        expire();
-        if (!leases.isStored(report.id().worker()) || report.mark().report() == 1) {
+        if (!ready || report.state() != LeaseReport.State.CONNECTED) {
+            expire();
+        }
+        if (!leases.isStored(report.id()) || report.mark().report() == 1) {
             confirm();
         }
+    }
+
+    /** Grants the running jobs, and takes those back that the worker lacks; returns the refused. */
+    private List<JobName> grant(
+            LeaseReport report,
+            Map<JobName, RecordDelivery> unnamed,
+            Map<Long, StreamRecord> records) {
+        List<JobName> refused = new ArrayList<>();
+        for (JobName name : report.running()) {
+            RecordDelivery delivery = unnamed.remove(name);
+            delivery = delivery == null ? adopt(report, name, null, records) : delivery;
+            if (delivery != null) {
+                delivery.granted();
+            } else if (name.partition() == partition) {
+                refused.add(name);
+            }
+        }
+        if (report.state() == LeaseReport.State.CONNECTED) {
+            unnamed.values().stream()
+                    .filter(each -> !each.ended && each.isBehind(report.id()))
+                    .forEach(this::returnUnnamed);
+        }
+        return refused;
     }
 
     /** It has not begun. But its mere arrival may be what keeps ending the connection. */
@@ -321,8 +366,8 @@ final class PartitionClaims {
                         name.offset(),
                         record.key(),
                         EarlierConsumer.state(report.clientId(), null),
-                        report.id());
-        delivery.name = name;
+                        true);
+        began(delivery, report.id(), name);
         return delivery;
     }
 

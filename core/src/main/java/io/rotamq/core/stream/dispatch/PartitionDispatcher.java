@@ -165,7 +165,8 @@ abstract class PartitionDispatcher {
         LeaseId lease = to.consumer.lease();
         JobName name = lease == null ? null : claims.name(lease.worker(), record.offset(), attempt);
         byte[] all = properties.of(record, attempt, to.consumer);
-        Suspicion suspicion = suspicion(record.offset()); Publish publish =
+        Suspicion suspicion = suspicion(record.offset());
+        Publish publish =
                 new Publish(
                         record.topic(),
                         record.payload(),
@@ -187,8 +188,11 @@ abstract class PartitionDispatcher {
         context.pace.started();
         retries.supersede(record.offset());
         RecordDelivery delivery = deliveries.begin(this, record.offset(), to, key);
-        delivery.lease = lease;
-        delivery.name = name; delivery.suspect = suspicion != Suspicion.NONE; to.suspects += delivery.suspect ? 1 : 0;
+        if (lease != null && name != null) {
+            claims.began(delivery, lease, name);
+        }
+        delivery.suspect = suspicion != Suspicion.NONE;
+        to.suspects += delivery.suspect ? 1 : 0;
         delivery.expiry = publish.messageExpiry();
         delivery.redriven = RedrivenJob.of(record);
         DispatchTrace.chose(delivery, publish.topic());
@@ -196,15 +200,14 @@ abstract class PartitionDispatcher {
     }
 
     /** Takes a withheld job in flight that a worker has from an earlier leader. */
-    final RecordDelivery adopt(long offset, String key, ConsumerState by, @Nullable LeaseId lease) {
+    final RecordDelivery adopt(long offset, String key, ConsumerState by, boolean leased) {
         context.readClocks();
         RecordDelivery delivery = deliveries.begin(this, offset, by, null);
         delivery.adoptedKey = key;
-        delivery.lease = lease;
         delivery.detached = true;
         delivery.lastSuccess = 0; // The attempt began before any success that this leader knows of.
         adopted++;
-        if (lease != null) {
+        if (leased) {
             context.pace.resumed(); // The others are counted by their workers' nodes.
         }
         return delivery;
@@ -221,6 +224,9 @@ abstract class PartitionDispatcher {
 
     /** The record is suspended or withheld until {@link #finish} or {@link #release}. */
     final void attemptEnded(RecordDelivery delivery) {
+        if (delivery.lease != null) {
+            claims.ended(delivery, delivery.lease);
+        }
         if (!delivery.isAdopted()) {
             suspend(delivery);
             return;
@@ -234,7 +240,8 @@ abstract class PartitionDispatcher {
     void suspend(RecordDelivery delivery) {
         assert inFlight > 0;
         inFlight--;
-        delivery.consumer.running--; delivery.consumer.suspects -= delivery.suspect ? 1 : 0;
+        delivery.consumer.running--;
+        delivery.consumer.suspects -= delivery.suspect ? 1 : 0;
         context.pace.ended();
         suspended++;
         charge(ReadAhead.ENTRY_BYTES);

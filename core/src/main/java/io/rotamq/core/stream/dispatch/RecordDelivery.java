@@ -32,7 +32,7 @@ final class RecordDelivery implements JobListener {
     @Nullable RedrivenJob redriven;
 
     boolean suspect;
-boolean ended;
+    boolean ended;
 
     /** Both set if its worker has a lease. */
     @Nullable LeaseId lease;

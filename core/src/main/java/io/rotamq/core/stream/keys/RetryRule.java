@@ -6,8 +6,9 @@ public sealed interface RetryRule {
      * Whether that worker may.
      *
      * @param connection numbers the worker's connection within its subscription
- * @param hasSuspect whether it runs a job that has been at the end of several connections
- */ boolean allows(String clientId, long connection, boolean hasSuspect);
+     * @param hasSuspect whether it runs a job that has been at the end of several connections
+     */
+    boolean allows(String clientId, long connection, boolean hasSuspect);
 
     /** Any but the worker that has failed it, also after that one has reconnected. */
     record Avoid(String worker) implements RetryRule {

@@ -98,6 +98,7 @@ final class LeasedJobs {
         unsaved.computeIfAbsent(job.name.partition(), _ -> new ArrayList<>()).add(job);
     }
 
+    /** Forgets the results that are saved. A loss never is, since its job may still be running. */
     void confirmed(LeaseConfirmation confirmation) {
         List<Job> jobs = unsaved.get(confirmation.partition());
         if (jobs != null) {
@@ -105,6 +106,7 @@ final class LeasedJobs {
             jobs.removeIf(
                     job ->
                             job.report < confirmation.mark().report()
+                                    && !job.result.isLoss()
                                     && (excepted.isEmpty()
                                             || !excepted.contains(job.name.offset())));
         }

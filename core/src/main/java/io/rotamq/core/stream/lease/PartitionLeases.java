@@ -37,7 +37,10 @@ public final class PartitionLeases {
     private static final class Lease {
         final String clientId;
         long duration;
+
+        /** Stored, so that the next leader takes no report of an earlier one for the claim. */
         long connection;
+
         boolean stored;
 
         /** Its worker may be running jobs until then. */
@@ -98,6 +101,7 @@ public final class PartitionLeases {
         }
         generation = generation == 0 ? unique | 1 : generation;
         LeaseReport.Term term = report.term();
+        lease.stored &= lease.connection == report.id().connection();
         lease.connection = report.id().connection();
         lease.promisedUntil =
                 report.state() == State.RELEASED
@@ -135,15 +139,25 @@ public final class PartitionLeases {
 
     /** Returns what to run once a cursor has been committed that is encoded from now on. */
     public Runnable saving() {
-        List<Lease> included = List.copyOf(leases.values());
+        List<LeaseId> included =
+                leases.entrySet().stream()
+                        .map(each -> new LeaseId(each.getKey(), each.getValue().connection))
+                        .toList();
         long saved = generation;
-        return () -> included.forEach(lease -> lease.stored |= saved == generation);
+        return () -> {
+            for (LeaseId id : included) {
+                Lease lease = leases.get(id.worker());
+                if (lease != null && lease.connection == id.connection() && saved == generation) {
+                    lease.stored = true;
+                }
+            }
+        };
     }
 
-    /** Whether the next leader would wait for the worker. */
-    public boolean isStored(long worker) {
-        Lease lease = leases.get(worker);
-        return lease != null && lease.stored;
+    /** Whether the next leader would wait for that connection, or a later one. */
+    public boolean isStored(LeaseId id) {
+        Lease lease = leases.get(id.worker());
+        return lease != null && lease.stored && lease.connection >= id.connection();
     }
 
     public boolean contains(long worker) {
@@ -206,13 +220,14 @@ public final class PartitionLeases {
         }
         int size = Long.BYTES + Integer.BYTES;
         for (Lease lease : leases.values()) {
-            size += 2 * Long.BYTES + Integer.BYTES + lease.clientId.getBytes(UTF_8).length;
+            size += 3 * Long.BYTES + Integer.BYTES + lease.clientId.getBytes(UTF_8).length;
         }
         ByteBuffer out = ByteBuffer.allocate(size).putLong(generation).putInt(leases.size());
         leases.forEach(
                 (worker, lease) -> {
                     byte[] clientId = lease.clientId.getBytes(UTF_8);
                     out.putLong(worker)
+                            .putLong(lease.connection)
                             .putLong(lease.duration)
                             .putInt(clientId.length)
                             .put(clientId);
@@ -224,10 +239,12 @@ public final class PartitionLeases {
         generation = in.getLong();
         for (int count = in.getInt(); count > 0; count--) {
             long worker = in.getLong();
+            long connection = in.getLong();
             long duration = in.getLong();
             byte[] clientId = new byte[in.getInt()];
             in.get(clientId);
             Lease lease = new Lease(new String(clientId, UTF_8));
+            lease.connection = connection;
             lease.duration = duration;
             lease.stored = true;
             leases.put(worker, lease);

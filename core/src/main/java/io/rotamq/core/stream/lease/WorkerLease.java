@@ -210,6 +210,8 @@ public final class WorkerLease {
         JobResult result = reported;
         if (job.overdue && (result.isLoss() || result.isGivenBack())) {
             result = JobResult.overdue(result.isLoss());
+        } else if (result.isLoss() && latest.leaving()) {
+            result = JobResult.Kind.RETURNED.result();
         } else if (result.kind() == JobResult.Kind.LOST && claimed > 0 && job.delivery != null) {
             result = JobResult.amongOthers(true);
         }
@@ -242,7 +244,7 @@ public final class WorkerLease {
         endedAt = loop.now();
         finalReport = reports + 1;
         List<Job> left = jobs.claimed().toList();
-        boolean spared = end == End.SPARED || evicted;
+        boolean spared = end != End.LOST || evicted;
         boolean alone = left.size() == 1 && !blamed;
         for (Job job : left) {
             if (spared) {

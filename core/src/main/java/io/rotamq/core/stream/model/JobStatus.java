@@ -1,11 +1,11 @@
 package io.rotamq.core.stream.model;
 
-import java.util.TreeMap;
 import io.rotamq.core.stream.idle.WorkerActivity;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,20 +25,25 @@ public record JobStatus(
         List<RunningJob> running,
         List<ConsumerJobs> consumers,
         List<WorkerActivity> activity,
-        long oldestWaiting, List<AwayWorker> away) {
+        long oldestWaiting,
+        List<AwayWorker> away) {
 
-    public static final JobStatus NONE = new JobStatus(0, 0, List.of(), List.of(), List.of(), 0, List.of());
+    public static final JobStatus NONE =
+            new JobStatus(0, 0, List.of(), List.of(), List.of(), 0, List.of());
     public static final int LISTED = 50;
 
     public JobStatus with(List<WorkerActivity> samples) {
-        return new JobStatus(jobTimeMicros, runnable, running, consumers, samples, oldestWaiting, away);
+        return new JobStatus(
+                jobTimeMicros, runnable, running, consumers, samples, oldestWaiting, away);
     }
 
     public JobStatus withOldestWaiting(long age) {
-        return new JobStatus(jobTimeMicros, runnable, running, consumers, activity, age, away); }
+        return new JobStatus(jobTimeMicros, runnable, running, consumers, activity, age, away);
+    }
 
     public JobStatus withAway(List<AwayWorker> workers) {
-        return new JobStatus(jobTimeMicros, runnable, running, consumers, activity, oldestWaiting, workers);
+        return new JobStatus(
+                jobTimeMicros, runnable, running, consumers, activity, oldestWaiting, workers);
     }
 
     /**
@@ -56,7 +61,8 @@ public record JobStatus(
         }
 
         private AwayWorker plus(AwayWorker other) {
-            return new AwayWorker(clientId, jobs + other.jobs, Math.max(millisLeft, other.millisLeft));
+            return new AwayWorker(
+                    clientId, jobs + other.jobs, Math.max(millisLeft, other.millisLeft));
         }
     }
 
@@ -109,6 +115,7 @@ public record JobStatus(
                         .toList(),
                 List.copyOf(byId.values()),
                 Stream.concat(activity.stream(), other.activity.stream()).toList(),
-                Math.max(oldestWaiting, other.oldestWaiting), AwayWorker.merge(Stream.concat(away.stream(), other.away.stream())));
+                Math.max(oldestWaiting, other.oldestWaiting),
+                AwayWorker.merge(Stream.concat(away.stream(), other.away.stream())));
     }
 }

@@ -63,7 +63,12 @@ public final class StatusCodec {
         out.list(
                 status.subscriptions(),
                 each -> out.number(each.definition().id()).number(each.jobs().oldestWaiting()));
-        out.list(status.partitions(), each -> out.number(each.purged())); out.list(status.subscriptions(), each -> out.number(each.definition().id()).list(each.jobs().away(), worker -> writeAway(out, worker)));
+        out.list(status.partitions(), each -> out.number(each.purged()));
+        out.list(
+                status.subscriptions(),
+                each ->
+                        out.number(each.definition().id())
+                                .list(each.jobs().away(), worker -> writeAway(out, worker)));
     }
 
     /** Leaves out subscriptions that the definition does not have. */
@@ -106,7 +111,12 @@ public final class StatusCodec {
             partitions = in.list(() -> withPurged(each.next(), in.number()));
         }
         if (in.hasMore()) {
-            in.list(() -> Map.entry(in.number(), in.list(() -> readAway(in)))).forEach(each -> jobs.computeIfPresent(each.getKey(), (_, old) -> old.withAway(each.getValue())));
+            in.list(() -> Map.entry(in.number(), in.list(() -> readAway(in))))
+                    .forEach(
+                            each ->
+                                    jobs.computeIfPresent(
+                                            each.getKey(),
+                                            (_, old) -> old.withAway(each.getValue())));
         }
         return new StreamStatus(
                 stream,
@@ -195,7 +205,10 @@ public final class StatusCodec {
                                         in.number(),
                                         in.flag(),
                                         in.flag())),
-                List.of(), 0, List.of()); }
+                List.of(),
+                0,
+                List.of());
+    }
 
     private static void writeAway(Encoder out, JobStatus.AwayWorker worker) {
         out.text(worker.clientId()).number(worker.jobs()).number(worker.millisLeft());

@@ -1,0 +1,95 @@
+package io.rotamq.core.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rotamq.core.stream.model.SubscriptionCounter;
+import io.rotamq.core.stream.model.SubscriptionType;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Leases on three nodes, whose leaders change. */
+class ClusterLeaseTest extends LeaseContract<StreamCluster> {
+    ClusterLeaseTest() {
+        super(new StreamCluster());
+    }
+
+    private void lead(String node) {
+        for (int slot = 0; slot < StreamCluster.NAMES.size(); slot++) {
+            world.slots.transfer(slot, node);
+        }
+        world.settle();
+    }
+
+    private LeaseClient busyAtThirdNode() {
+        lead("n1");
+        world.at("n3");
+        return busyWorker();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aJobGoesOnWhenItsLeaderDies(SubscriptionType type) {
+        declare(type);
+        LeaseClient worker = busyAtThirdNode();
+        world.kill("n1");
+        world.electEverywhere("n2");
+        pass(5_000);
+        assertThat(worker.isConnected()).isTrue();
+        assertFinishesBothOnce(worker);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aJobGoesOnAtAnotherNodeWhenItsWorkersNodeDies(SubscriptionType type) {
+        declare(type);
+        LeaseClient worker = busyAtThirdNode();
+        worker.connection = null;
+        world.kill("n3");
+        world.at("n2");
+        pass(5_000);
+        worker.connect();
+        pass(20_000);
+        assertFinishesBothOnce(worker);
+    }
+
+    @Test
+    void theWorkersNodeRepeatsTheResultsThatItsLeaderHadNotSaved() {
+        declare(SubscriptionType.KEY_SHARED);
+        LeaseClient worker = busyAtThirdNode();
+        worker.finishAll();
+        worker.finishAll();
+        world.kill("n1");
+        world.electEverywhere("n2");
+        world.pass(20_000);
+        assertThat(worker.payloads()).containsExactly("k:0", "k:1");
+        assertThat(world.status().lag()).isZero();
+    }
+
+    @Test
+    void aJobThatHasTimedOutAndStillRunsHoldsItsKeyThroughAMove() {
+        world.declare(SubscriptionType.KEY_SHARED, 1, options(2_000));
+        LeaseClient worker = busyAtThirdNode();
+        LeaseClient other = worker("b", 1);
+        worker.stopping.addAll(worker.running.keySet());
+        pass(3_000);
+        lead("n2");
+        pass(30_000);
+        assertThat(other.seen).isEmpty();
+        worker.end("k:0", "return");
+        pass(2_000);
+        assertThat(world.status().count(SubscriptionCounter.TIMED_OUT)).isOne();
+    }
+
+    @Test
+    void aLeaseIsNotRenewedWithoutAQuorum() {
+        declare(SubscriptionType.KEY_SHARED);
+        LeaseClient worker = busyAtThirdNode();
+        world.slots.quorum(false);
+        pass(4_000);
+        assertThat(Long.parseLong(worker.values("stop-after").getFirst()))
+                .isLessThanOrEqualTo(8_000);
+        pass(2_000);
+        assertThat(worker.isConnected()).isFalse();
+    }
+}
