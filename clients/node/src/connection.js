@@ -1,4 +1,4 @@
-// One MQTT connection. MQTT.js neither reconnects nor resends here: a result counts only where its job came from.
+// One MQTT connection. MQTT.js neither reconnects nor resends here, since a new connection must begin with a claim.
 const { Socket } = require("node:net");
 const mqtt = require("mqtt");
 const { Lost, Refused, TakenOver } = require("./errors.js");
@@ -12,6 +12,7 @@ const { Lost, Refused, TakenOver } = require("./errors.js");
 const TEMPORARY = new Set([0x80, 0x88, 0x89, 0x97, 0x9c, 0x9d, 0x9f]);
 /** Its name says nothing. */
 const OTHER_ERROR = 0x83;
+const SLOW_LINE_BYTES_PER_MILLI = 16;
 const MALFORMED_PACKET = 0x81;
 const TAKEN_OVER = 0x8e;
 const TLS_ERROR = /^(ERR_SSL|ERR_TLS_CERT|EPROTO$|CERT_|UNABLE_TO_|.*SELF_SIGNED|INVALID_(CA|PURPOSE))/;
@@ -46,6 +47,9 @@ class Connection {
   /** How many more publishes the broker's Receive Maximum allows. */
   #credit = 65_535;
   #corked = false;
+  #bytesRead = 0;
+  #heardAt = performance.now();
+  #unacknowledgedBytes = 0;
 
   /** @param {Settings} settings @param {(packet: IPublishPacket) => void} received @param {() => void} ended */
   constructor(settings, received, ended) {
@@ -90,13 +94,6 @@ class Connection {
     );
   }
 
-  /** @param {string} filter @returns {Promise<void>} */
-  unsubscribe(filter) {
-    return this.#request((resolve) =>
-      this.#client?.unsubscribe(filter, (error) => (error ? this.close(new Lost(error.message)) : resolve())),
-    );
-  }
-
   /**
    * At QoS 1 if there is a `then` for the PUBACK.
    * @param {string} topic @param {string | Buffer} payload @param {Properties} [properties]
@@ -105,9 +102,11 @@ class Connection {
   publish(topic, payload, properties, then) {
     if (this.end) return;
     if (!then) return void this.#client?.publish(topic, payload, properties && { properties });
+    this.#unacknowledgedBytes += payload.length;
     this.#queued.push(() =>
       this.#client?.publish(topic, payload, { qos: 1, properties }, (error, ack) => {
         if (this.end) return;
+        this.#unacknowledgedBytes -= payload.length;
         this.#credit++;
         this.#sendQueued();
         then(error && ack?.cmd === "puback" ? answerOf(ack.reasonCode, ack.properties).reason : error?.message);
@@ -121,6 +120,16 @@ class Connection {
     const stream = this.#client?.stream;
     stream?.cork();
     return () => stream?.uncork();
+  }
+
+  /** For how many milliseconds no byte has come, less the time that our own may take on a slow line. Poll it. */
+  silence() {
+    const stream = this.#client?.stream;
+    if (stream instanceof Socket && stream.bytesRead > this.#bytesRead) {
+      this.#bytesRead = stream.bytesRead;
+      this.#heardAt = performance.now();
+    }
+    return performance.now() - this.#heardAt - this.#unacknowledgedBytes / SLOW_LINE_BYTES_PER_MILLI;
   }
 
   check() {

@@ -6,9 +6,6 @@ const { printable } = require("./text.js");
 /** @import { UserProperties } from "./connection.js" */
 /** @typedef {{ failed: boolean, value: unknown }} Outcome what the handler has returned or thrown */
 
-/** Without a deadline, an extension still tells the broker that the job is not stuck. */
-const REPORT_MILLIS = 20_000;
-
 const BROKERS = new Set(
   "stream partition offset key job-id time publisher attempt stream-id ack-timeout-ms rotamq-settle".split(" "),
 );
@@ -44,15 +41,15 @@ function jobOf(packet, all, controller) {
   return new Job(packet.payload, fields, controller);
 }
 
-/** A job on the connection that it came by. */
+/** One attempt, from its arrival to its result. */
 class Delivery {
   controller = new AbortController();
   deadline = Infinity;
   started = false;
   cancelled = false;
   timedOut = false;
-  /** The broker has it back, so its result does not count. */
-  released = false;
+  /** It was told to stop through no fault of its own, and goes back whatever its handler returns. */
+  abandoned = false;
 
   /** @param {IPublishPacket} packet @param {boolean} ordered @param {(delivery: Delivery, outcome: Outcome) => void} ended */
   constructor(packet, ordered, ended) {
@@ -61,13 +58,10 @@ class Delivery {
     /** Deliveries with the same one run one after another. */
     this.queue = ordered ? this.job.key : this.job.id;
     this.ended = ended;
-    this.settleTopic = last(all["rotamq-settle"]);
-    this.partition = Number(last(all.partition));
-    this.offset = Number(last(all.offset));
+    /** Its settle topic, which stays valid on later connections. */
+    this.name = last(all["rotamq-settle"]);
     this.responseTopic = packet.properties?.responseTopic;
     this.correlationData = packet.properties?.correlationData;
-    this.extendEvery = Number(last(all["ack-timeout-ms"])) / 3 || REPORT_MILLIS;
-    this.extendAt = performance.now() + this.extendEvery;
   }
 
   toString() {

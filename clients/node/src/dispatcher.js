@@ -7,6 +7,7 @@ const { Dead, Retry, isError } = require("./errors.js");
 /** @import { Handler } from "../index.js" */
 /** @import { Delivery, Outcome } from "./delivery.js" */
 /** @import { Settings } from "./settings.js" */
+/** @typedef {{ mayBegin(): boolean, batch(): (() => void) | undefined }} Broker */
 
 /** The milliseconds in which a job that was told to stop is expected to do so. */
 const STOP_GRACE = 5000;
@@ -24,13 +25,12 @@ function outcomeOf(value) {
   return { failed: isError(value), value };
 }
 
-/** It outlives connections, so that a job that is still running keeps its key from its own repeat. */
 class Dispatcher {
   /** @type {Set<Delivery>} */
   running = new Set();
   #settings;
   #handler;
-  #batch;
+  #broker;
   #stopped = false;
   #scheduled = false;
   /** @type {Map<string, Delivery[]>} */
@@ -39,11 +39,11 @@ class Dispatcher {
   #ready = new Set();
   #totals = { done: 0, retried: 0, dead: 0, abandoned: 0 };
 
-  /** @param {Settings} settings @param {Handler} handler @param {() => (() => void) | undefined} batch of a connection */
-  constructor(settings, handler, batch) {
+  /** @param {Settings} settings @param {Handler} handler @param {Broker} broker */
+  constructor(settings, handler, broker) {
     this.#settings = settings;
     this.#handler = handler;
-    this.#batch = batch;
+    this.#broker = broker;
   }
 
   get stopping() {
@@ -60,20 +60,18 @@ class Dispatcher {
     if (queue) return void queue.push(delivery);
     this.#queues.set(delivery.queue, [delivery]);
     this.#ready.add(delivery);
-    this.#schedule();
+    this.schedule();
   }
 
   /**
-   * Gives up deliveries that the broker hands out again. A running one keeps its slot and key until it ends.
-   * @param {Iterable<Delivery>} deliveries @param {string} why
+   * Tells a running job to stop, which keeps its slot and key until it does. False if it was told before, or has ended.
+   * @param {Delivery} delivery @param {string} why
    */
-  release(deliveries, why) {
-    for (const delivery of deliveries) {
-      delivery.released = true;
-      if (this.running.has(delivery)) this.#cancel(delivery, new DOMException(why, "AbortError"));
-      else this.#remove(delivery);
-    }
-    this.#schedule();
+  abandon(delivery, why) {
+    if (delivery.cancelled || !this.running.has(delivery)) return false;
+    delivery.abandoned = true;
+    this.#cancel(delivery, new DOMException(why, "AbortError"));
+    return true;
   }
 
   checkDeadlines() {
@@ -102,14 +100,13 @@ class Dispatcher {
 
   /** @param {Delivery} delivery @param {Error} reason */
   #cancel(delivery, reason) {
-    if (delivery.cancelled) return;
     delivery.cancelled = true;
     delivery.deadline = performance.now() + STOP_GRACE;
     delivery.controller.abort(reason);
   }
 
   /** @param {Delivery} delivery */
-  #remove(delivery) {
+  remove(delivery) {
     const queue = this.#queues.get(delivery.queue) ?? [];
     const index = queue.indexOf(delivery);
     if (index < 0) return;
@@ -120,10 +117,12 @@ class Dispatcher {
   }
 
   #canStart() {
-    return this.#ready.size > 0 && this.running.size < this.#settings.concurrency && !this.stopping;
+    const hasSlot = this.running.size < this.#settings.concurrency;
+    return this.#ready.size > 0 && hasSlot && !this.stopping && this.#broker.mayBegin();
   }
 
-  #schedule() {
+  /** Starts the jobs that may start, in the next turn of the event loop. */
+  schedule() {
     if (this.#scheduled || !this.#canStart()) return;
     this.#scheduled = true;
     setImmediate(() => this.#startJobs());
@@ -131,7 +130,7 @@ class Dispatcher {
 
   /** After a job that has blocked the event loop, its result leaves and timers fire before the next one starts. */
   async #startJobs() {
-    const flush = this.#batch();
+    const flush = this.#broker.batch();
     const until = performance.now() + TURN_MILLIS;
     await undefined; // only from a microtask does the next tick come after all others
     while (this.#canStart() && performance.now() < until) {
@@ -142,7 +141,7 @@ class Dispatcher {
     }
     flush?.();
     this.#scheduled = false;
-    this.#schedule();
+    this.schedule();
   }
 
   /** @param {Delivery} delivery */
@@ -161,13 +160,13 @@ class Dispatcher {
       outcome = { failed: true, value: error };
     }
     this.running.delete(delivery);
-    this.#remove(delivery);
+    this.remove(delivery);
     // A handler that sees the signal may simply return, with its work half done.
     if (delivery.timedOut) outcome = { failed: true, value: new Retry(this.#tooLong()) };
     const result = !outcome.failed ? "done" : outcome.value instanceof Dead ? "dead" : "retried";
-    this.#totals[delivery.released ? "abandoned" : result]++;
-    if (!delivery.released) delivery.ended(delivery, outcome);
-    this.#schedule();
+    this.#totals[delivery.abandoned ? "abandoned" : result]++;
+    delivery.ended(delivery, outcome);
+    this.schedule();
   }
 }
 

@@ -1,58 +1,70 @@
-// One connection from CONNECT to its end: finds the group, works in it, and leaves at no cost to its jobs.
+// One connection from CONNECT to its end: finds the group, claims the jobs that run, and leaves at no cost to them.
 const { setTimeout: sleep } = require("node:timers/promises");
 const { Connection, refusalOf } = require("./connection.js");
 const { Lost, Refused } = require("./errors.js");
-const { Settlements } = require("./settlements.js");
 const { printable } = require("./text.js");
 
-/** @import { IPublishPacket } from "mqtt" */
 /** @import { Answer } from "./connection.js" */
-/** @import { Dispatcher } from "./dispatcher.js" */
 /** @import { Address, Settings } from "./settings.js" */
+/** @import { Settlements } from "./settlements.js" */
 
 const TICK = 100;
 
 const LOOKUP_TOPIC = "$SYS/group";
 const HANDSHAKE_MILLIS = 20_000;
-const REFRESH_MILLIS = 5000;
 const NOT_AUTHORIZED = 0x87;
+const NO_ANSWER = "the broker does not answer";
 
 class Session {
   joined = false;
+  /** It was given up without a CONNACK, so its CONNECT may yet reach the broker. */
+  mayConnectLate = false;
+  #isAccepted = false;
   #settings;
-  #dispatcher;
+  #settlements;
   #filter = "";
-  /** Jobs may come before the SUBACK, which says how they are ordered. @type {IPublishPacket[]} */
-  #early = [];
 
-  /** @param {Settings} settings @param {Dispatcher} dispatcher */
-  constructor(settings, dispatcher) {
+  /** @param {Settings} settings @param {Settlements} settlements */
+  constructor(settings, settlements) {
     this.#settings = settings;
-    this.#dispatcher = dispatcher;
-    /** @type {Connection} */
+    this.#settlements = settlements;
     this.connection = new Connection(
       settings,
-      (packet) => (this.joined ? this.settlements.received(packet) : this.#early.push(packet)),
-      () => this.settlements.releaseAll(),
+      (packet) => settlements.received(packet),
+      () => settlements.connectionEnded(),
     );
-    this.settlements = new Settlements(settings, this.connection, dispatcher);
   }
 
-  /** Resolves when the worker has stopped and left; otherwise rejects with a Lost. @param {Address} address */
-  async run(address) {
-    const handshake = setTimeout(() => this.connection.close(new Lost("the broker does not answer")), HANDSHAKE_MILLIS);
+  /**
+   * Resolves when the worker has stopped and left; otherwise rejects with a Lost.
+   * @param {Address} address @param {() => boolean} isOverdue whether a stop may wait no longer
+   */
+  async run(address, isOverdue) {
+    const { lease } = this.#settlements;
+    // A node that hangs must not use up the lease.
+    const limit = lease.isValid() ? Math.min(lease.patience, HANDSHAKE_MILLIS) : HANDSHAKE_MILLIS;
+    const handshake = setTimeout(() => {
+      this.mayConnectLate = !this.#isAccepted;
+      this.connection.close(new Lost(NO_ANSWER));
+    }, limit);
     try {
       await this.#join(address).finally(() => clearTimeout(handshake));
       await this.#work();
-      await this.#leave();
+      await this.#leave(isOverdue);
     } finally {
       this.connection.close(new Lost("stopped"));
     }
   }
 
-  /** From the SUBSCRIBE on. To drop the connection would then cost a job an attempt. */
-  mayHaveJobs() {
+  /** From the SUBSCRIBE on. To drop the connection would then make the group wait for the lease. */
+  mayHaveLease() {
     return this.#filter !== "";
+  }
+
+  tick() {
+    const { lease } = this.#settlements;
+    if (this.connection.silence() >= lease.patience && lease.isAnswerOverdue())
+      this.connection.close(new Lost(NO_ANSWER));
   }
 
   /** @param {Address} address */
@@ -60,21 +72,25 @@ class Session {
     const { concurrency, prefetch, group, clientId, log } = this.#settings;
     const connack = await this.connection.open(address, {
       "rotamq-settle": "explicit",
+      "rotamq-lease": this.#settlements.lease.token,
       "rotamq-concurrency": String(concurrency),
       "rotamq-prefetch": String(prefetch),
     });
+    this.#isAccepted = true;
     if (connack.properties["rotamq-settle-groups"] !== "all") {
       throw new Refused("this broker is not RotaMQ: it does not offer explicit settlement");
+    }
+    if (connack.properties["rotamq-lease"] !== "1") {
+      throw new Lost("this broker offers no leases: it, or a node of its cluster, is older than RotaMQ 2.0");
     }
     const found = await this.#lookUp(group);
     if (!found.properties.group) throw this.#refusal(found);
     this.#filter = found.properties.group;
-    const refusal = await this.#subscribe();
-    if (refusal) throw refusal;
+    await this.#subscribe();
     this.connection.check();
     log.info(`working on ${printable(this.#filter)} at ${address.name} as ${printable(clientId)}`);
     this.joined = true;
-    this.#early.splice(0).forEach((packet) => this.settlements.received(packet));
+    this.#settlements.claim(this.connection);
   }
 
   /** @param {string} group */
@@ -90,9 +106,9 @@ class Session {
       "rotamq-describe": "group",
       ...(keyFilters.length > 0 && { "key-filter": keyFilters }),
     });
-    if (answer.code >= 0x80) return this.#refusal(answer);
-    if (answer.code === 0) return new Refused("the broker grants only QoS 0, at which a failure loses jobs");
-    this.settlements.group = answer.properties;
+    if (answer.code >= 0x80) throw this.#refusal(answer);
+    if (answer.code === 0) throw new Refused("the broker grants only QoS 0, at which a failure loses jobs");
+    this.#settlements.describeGroup((name) => answer.properties[name]);
   }
 
   /** @param {Answer} answer */
@@ -104,38 +120,32 @@ class Session {
     return refusalOf(answer, `; the worker needs an access rule such as: ${rule} (see rotamq clients refusals)`);
   }
 
-  /** Subscribes again now and then, to learn of a change of the group's options or of the access rules. */
   async #work() {
-    let refreshed = performance.now();
-    let refused = false;
-    while (!this.#dispatcher.stopping) {
+    const { dispatcher, unsettled } = this.#settlements;
+    while (!dispatcher.stopping) {
       await this.#pause();
-      if (performance.now() - refreshed > REFRESH_MILLIS) {
-        refreshed = performance.now();
-        const refusal = await this.#subscribe();
-        if (refusal instanceof Refused && this.settlements.unsettled.size === 0) throw refusal;
-        if (refusal instanceof Refused && !refused)
-          this.#settings.log.warn(`no further jobs: ${printable(refusal.message)}`);
-        refused = refusal instanceof Refused;
-      } else if (this.#settings.untilEmpty && this.settlements.unsettled.size === 0) {
-        await this.#stopIfEmpty();
-      }
+      if (this.#settings.untilEmpty && unsettled.size === 0) await this.#stopIfEmpty();
     }
   }
 
   async #stopIfEmpty() {
     if ((await this.#lookUp(this.#filter)).properties["group-backlog"] !== "0") return this.#pause();
     this.#settings.log.info("the group has no unfinished job");
-    this.#dispatcher.stop();
+    this.#settlements.dispatcher.stop();
   }
 
-  /** After UNSUBSCRIBE, the jobs that wait here go back without a failed attempt. */
-  async #leave() {
-    await this.connection.unsubscribe(this.#filter);
-    this.settlements.returnWaiting();
-    while (this.#dispatcher.running.size > 0 || this.settlements.replying > 0) await this.#pause();
-    await this.connection.unsubscribe(LOOKUP_TOPIC); // its answer shows that the broker has read all results
-    await this.connection.disconnect();
+  /** The heartbeats now say `leaving`, upon which the broker recalls the waiting jobs. @param {() => boolean} isOverdue */
+  async #leave(isOverdue) {
+    const settlements = this.#settlements;
+    const { lease, results, dispatcher } = settlements;
+    settlements.heartbeat();
+    const leaving = lease.sent;
+    while (!isOverdue() && (lease.answered < leaving || settlements.isBusy() || results.size > 0)) {
+      await this.#pause();
+      if (results.size > 0 && !settlements.isBusy()) settlements.heartbeat();
+    }
+    // A DISCONNECT ends the lease, and would let another worker overlap a handler that runs on.
+    if (dispatcher.running.size === 0) await this.connection.disconnect();
   }
 
   async #pause() {

@@ -1,185 +1,195 @@
-// Turns one connection's messages into jobs, and tells the broker what became of them.
+// Turns the broker's messages into jobs, and tells it which of them run and what became of the others.
 const { Delivery } = require("./delivery.js");
+const { Dispatcher } = require("./dispatcher.js");
 const { Dead, Retry } = require("./errors.js");
-const { bytesOf } = require("./job.js");
-const { PartitionOrder } = require("./order.js");
-const { cause, printable, trace } = require("./text.js");
+const { HEARTBEAT_TOPIC, HeartbeatAnswer, Lease } = require("./lease.js");
+const { ENVELOPE_BYTES, Replies } = require("./replies.js");
+const { Results } = require("./results.js");
+const { cause, trace } = require("./text.js");
 
 /** @import { IPublishPacket } from "mqtt" */
-/** @import { Answer, Connection } from "./connection.js" */
+/** @import { Handler } from "../index.js" */
+/** @import { Connection, Properties } from "./connection.js" */
 /** @import { Outcome } from "./delivery.js" */
-/** @import { Dispatcher } from "./dispatcher.js" */
 /** @import { Settings } from "./settings.js" */
 
-/** More than a settlement takes besides its error. */
-const ENVELOPE_BYTES = 512;
+/** After so many results, a heartbeat goes early, so that a fast worker need not keep many. */
+const RESULTS_PER_HEARTBEAT = 1024;
 
+/** It outlives connections, as the jobs do. */
 class Settlements {
-  /** @type {Set<Delivery>} */
-  unsettled = new Set();
-  replying = 0;
-  /** What the latest SUBACK says about the group. @type {Answer["properties"]} */
-  group = {};
+  lease = new Lease();
+  results = new Results(this.lease);
+  /** By their names. @type {Map<string, Delivery>} */
+  unsettled = new Map();
   #settings;
+  #replies;
+  /** From its claim to its end. @type {Connection | undefined} */
   #connection;
-  #dispatcher;
-  #order = new PartitionOrder();
+  #maxErrorBytes = 1024;
+  #order = "key";
+  #maxAttempts = Infinity;
+  #isRevoked = false;
+  #resultsSinceHeartbeat = 0;
+  /** No job begins until this heartbeat is answered. */
+  #awaited = 0;
 
-  /** @param {Settings} settings @param {Connection} connection @param {Dispatcher} dispatcher */
-  constructor(settings, connection, dispatcher) {
+  /** @param {Settings} settings @param {Handler} handler */
+  constructor(settings, handler) {
     this.#settings = settings;
+    this.#replies = new Replies(settings);
+    this.dispatcher = new Dispatcher(settings, handler, {
+      mayBegin: () => this.lease.isValid() && this.lease.answered >= this.#awaited,
+      batch: () => this.#connection?.batch(),
+    });
+  }
+
+  /** Whether a job has begun and has no result yet. */
+  isBusy() {
+    return [...this.unsettled.values()].some((each) => each.started);
+  }
+
+  /** @param {(name: string) => string | undefined} option from a SUBACK, or from an answer */
+  describeGroup(option) {
+    this.#order = option("group-order") ?? this.#order;
+    this.#maxAttempts = Number(option("group-max-attempts") ?? this.#maxAttempts) || Infinity;
+  }
+
+  /** @param {Connection} connection */
+  claim(connection) {
     this.#connection = connection;
-    this.#dispatcher = dispatcher;
+    this.#maxErrorBytes = Math.max(32, Math.min(1024, connection.maxPacketSize - ENVELOPE_BYTES));
+    this.results.repeat(connection);
+    this.#isRevoked = false;
+    const running = [...this.unsettled.values()].filter((each) => each.started && !each.cancelled);
+    this.heartbeat(running.map(({ name }) => `running ${name}`));
+    this.#replies.repeat(connection);
+  }
+
+  /** The broker takes back the jobs that have not begun, since the next claim does not name them. */
+  connectionEnded() {
+    this.#connection = undefined;
+    this.lease.connectionEnded();
+    for (const delivery of this.unsettled.values()) if (!delivery.started) this.#drop(delivery);
+  }
+
+  /** @param {string[]} lines those of a claim */
+  heartbeat(lines = []) {
+    if (!this.#connection) return;
+    if (this.dispatcher.stopping) lines.push("leaving");
+    for (const { cancelled, name } of this.unsettled.values()) if (cancelled) lines.push(`stopping ${name}`);
+    this.#resultsSinceHeartbeat = 0;
+    this.#connection.publish(HEARTBEAT_TOPIC, this.lease.heartbeat(lines));
+  }
+
+  tick() {
+    this.lease.tick();
+    if (this.lease.isDue()) this.heartbeat();
+    if (this.lease.isLost()) this.#stop(this.dispatcher.running, "the lease could not be renewed");
+    this.dispatcher.checkDeadlines();
   }
 
   /** @param {IPublishPacket} packet */
   received(packet) {
-    const delivery = new Delivery(packet, this.group["group-order"] !== "none", this.#ended);
-    this.unsettled.add(delivery);
-    if (this.#isPipelined() && !this.#order.admits(delivery)) this.#returnForOrder(delivery);
-    else this.#dispatcher.submit(delivery);
+    if (packet.topic === HEARTBEAT_TOPIC) return this.#answered(new HeartbeatAnswer(packet.payload.toString()));
+    const delivery = new Delivery(packet, this.#order !== "none", this.#ended);
+    this.unsettled.set(delivery.name, delivery);
+    this.dispatcher.submit(delivery);
   }
 
-  /** Also the waiting jobs, since a deadline counts from the delivery. Not one that ignores its time limit. */
-  extend() {
-    const now = performance.now();
-    for (const delivery of this.unsettled) {
-      if (delivery.extendAt > now || delivery.timedOut) continue;
-      delivery.extendAt = now + delivery.extendEvery;
-      this.#connection.publish(delivery.settleTopic, "extend", undefined, (refusal) => {
-        if (!refusal || !this.unsettled.delete(delivery)) return;
-        this.#settings.log.warn(`the broker has taken ${delivery} back: ${printable(refusal)}`);
-        this.#dispatcher.release([delivery], "the broker has taken the job back");
-        this.#holdBackSuccessors(delivery);
-      });
+  /** @param {HeartbeatAnswer} answer */
+  #answered(answer) {
+    this.lease.update(answer);
+    this.describeGroup((name) => answer.all(name)[0]);
+    if (!this.#isRevoked && answer.all("revoked").length > 0) {
+      this.#isRevoked = true;
+      this.#settings.log.warn("no further jobs: the broker has ended the subscription");
+    }
+    const saved = answer.number("saved");
+    if (saved !== undefined) this.results.saved(saved, new Set(answer.all("keep")));
+    for (const name of [...answer.all("stop"), ...answer.all("recall")]) {
+      const delivery = this.unsettled.get(name);
+      if (!delivery || delivery.started) continue;
+      this.#drop(delivery);
+      this.#report(delivery, "return");
+    }
+    const stopped = answer.all("stop").flatMap((name) => this.unsettled.get(name) ?? []);
+    this.#stop(stopped, "the broker has taken the job back");
+    this.dispatcher.schedule();
+  }
+
+  /** @param {Iterable<Delivery>} deliveries @param {string} why */
+  #stop(deliveries, why) {
+    for (const delivery of deliveries) {
+      if (this.dispatcher.abandon(delivery, why)) this.#settings.log.warn(`stopping ${delivery}: ${why}`);
     }
   }
 
-  releaseAll() {
-    this.#dispatcher.release(this.unsettled, "the connection to the broker has ended");
-    this.unsettled.clear();
+  /** @param {Delivery} delivery */
+  #drop(delivery) {
+    this.unsettled.delete(delivery.name);
+    this.dispatcher.remove(delivery);
   }
 
-  /** Frees them for other workers, unless they must stay behind a running job of their partition. */
-  returnWaiting() {
-    if (this.#isPipelined()) return;
-    for (const delivery of this.unsettled) {
-      if (delivery.started) continue;
-      this.unsettled.delete(delivery);
-      this.#dispatcher.release([delivery], "the worker is stopping");
-      this.#connection.publish(delivery.settleTopic, "return");
-    }
-  }
-
+  /** Whether several jobs of a partition come at a time, which must end in order. */
   #isPipelined() {
-    const order = this.group["group-order"];
-    return order !== "none" && order !== "key";
+    return this.#order !== "none" && this.#order !== "key";
   }
 
   /** @type {(delivery: Delivery, outcome: Outcome) => void} */
   #ended = (delivery, outcome) => {
+    if (delivery.abandoned) return this.#giveBack(delivery, "return");
     const { failed, value } = outcome;
-    const { log, reply } = this.#settings;
+    const { log } = this.#settings;
     if (failed) log.warn(`${value instanceof Dead ? "dead" : "retry"} ${delivery}: ${cause(value)}${trace(value)}`);
     const topic = delivery.responseTopic;
     if (topic === undefined) return this.#settle(delivery, outcome);
-    const limit = Number(this.group["group-max-attempts"]) || Infinity;
-    const isFinal = !failed || value instanceof Dead || delivery.job.attempt >= limit;
-    if (isFinal && reply.some((filter) => matches(filter, topic))) return this.#reply(delivery, topic, outcome);
-    if (!failed && value !== undefined) this.#cannotReply(delivery, `the option reply does not allow ${topic}`);
+    const isFinal = !failed || value instanceof Dead || delivery.job.attempt >= this.#maxAttempts;
+    if (isFinal && this.#replies.allow(topic)) return this.#reply(delivery, outcome);
+    if (!failed && value !== undefined) this.#replies.cannotSend(delivery, `the option reply does not allow ${topic}`);
     this.#settle(delivery, outcome);
   };
 
   /**
-   * The job is settled after the reply's PUBACK, so that a crash repeats it and does not lose the reply.
-   * @param {Delivery} delivery @param {string} topic @param {Outcome} outcome
+   * A job whose reply is refused is not done. It cannot be retried in order if its successors may have begun.
+   * @param {Delivery} delivery @param {Outcome} outcome
    */
-  #reply(delivery, topic, outcome) {
-    const { correlationData } = delivery;
-    const room =
-      this.#connection.maxPacketSize - ENVELOPE_BYTES - Buffer.byteLength(topic) - (correlationData?.length ?? 0);
-    if (room < 0) return this.#settleUnanswered(delivery, outcome, "it exceeds the broker's Maximum Packet Size");
-    /** @type {Buffer} */
-    let payload = Buffer.alloc(0);
-    let problem = outcome.failed ? cause(outcome.value, 300) : "";
-    try {
-      if (!outcome.failed) payload = encode(outcome.value, Math.min(room, this.#settings.maxReplySize));
-    } catch (error) {
-      problem = `the job is done, but its result cannot be sent: ${error instanceof Error ? error.message : error}`;
-      this.#cannotReply(delivery, problem);
-    }
-    const properties = {
-      ...(correlationData && { correlationData }),
-      ...(problem && { userProperties: { error: printable(problem, 300) } }),
-    };
-    this.replying++;
-    this.#connection.publish(topic, payload, properties, (refusal) => {
-      this.replying--;
-      if (refusal) this.#settleUnanswered(delivery, outcome, refusal);
-      else this.#settle(delivery, outcome);
+  #reply(delivery, outcome) {
+    this.#replies.send(this.#connection, delivery, outcome, (refusal) => {
+      if (!refusal || outcome.failed) return this.#settle(delivery, outcome);
+      const Failure = this.#isPipelined() ? Dead : Retry;
+      this.#settle(delivery, { failed: true, value: new Failure(`cannot reply: ${refusal}`) });
     });
-  }
-
-  /**
-   * A job whose reply is lost is not done. It cannot be retried in order if its successors may have begun.
-   * @param {Delivery} delivery @param {Outcome} outcome @param {string} why
-   */
-  #settleUnanswered(delivery, outcome, why) {
-    this.#cannotReply(delivery, why);
-    const Failure = this.#isPipelined() ? Dead : Retry;
-    this.#settle(delivery, outcome.failed ? outcome : { failed: true, value: new Failure(`cannot reply: ${why}`) });
-  }
-
-  /** @param {Delivery} delivery @param {string} why */
-  #cannotReply(delivery, why) {
-    this.#settings.log.warn(`cannot reply to ${delivery}: ${printable(why)}`);
   }
 
   /** @param {Delivery} delivery @param {Outcome} outcome */
   #settle(delivery, { failed, value }) {
-    if (!this.unsettled.delete(delivery)) return;
-    if (!failed) return this.#connection.publish(delivery.settleTopic, "done");
-    const text = cause(value, Math.max(32, Math.min(1024, this.#connection.maxPacketSize - ENVELOPE_BYTES)));
+    if (!failed) return this.#report(delivery, "done");
+    const properties = { userProperties: { "rotamq-error": cause(value, this.#maxErrorBytes) || "unknown" } };
+    if (value instanceof Dead) {
+      return this.#report(delivery, `dead ${cause(value, Math.min(300, this.#maxErrorBytes))}`, properties);
+    }
     const delay = value instanceof Retry && value.after !== undefined ? ` ${Math.round(value.after)}ms` : "";
-    const verdict =
-      value instanceof Dead ? `dead ${printable(cause(value, 300), Buffer.byteLength(text))}` : `retry${delay}`;
-    this.#connection.publish(delivery.settleTopic, verdict, { userProperties: { "rotamq-error": text || "unknown" } });
-    if (!(value instanceof Dead)) this.#holdBackSuccessors(delivery);
+    this.#giveBack(delivery, `retry${delay}`, properties);
   }
 
-  /** @param {Delivery} failed */
-  #holdBackSuccessors(failed) {
+  /**
+   * The answer to the next heartbeat recalls the jobs that must not overtake this one.
+   * @param {Delivery} delivery @param {string} verdict @param {Properties} [properties]
+   */
+  #giveBack(delivery, verdict, properties) {
+    this.#report(delivery, verdict, properties);
     if (!this.#isPipelined()) return;
-    this.#order.returned(failed);
-    const successors = [...this.unsettled]
-      .filter((each) => each.partition === failed.partition && each.offset > failed.offset && !each.started)
-      .sort((a, b) => a.offset - b.offset);
-    this.#dispatcher.release(successors, "an earlier job has failed");
-    successors.forEach((each) => this.#returnForOrder(each));
+    this.#awaited = this.lease.sent + 1;
+    this.heartbeat();
   }
 
-  /** The broker sends nothing new during the delay, so the returns catch up with it. @param {Delivery} delivery */
-  #returnForOrder(delivery) {
-    this.unsettled.delete(delivery);
-    this.#order.returned(delivery);
-    this.#connection.publish(delivery.settleTopic, "return 100ms");
+  /** @param {Delivery} delivery @param {string} verdict @param {Properties} [properties] */
+  #report({ name }, verdict, properties) {
+    this.unsettled.delete(name);
+    this.results.report(this.#connection, name, verdict, properties);
+    if (++this.#resultsSinceHeartbeat >= RESULTS_PER_HEARTBEAT) this.heartbeat();
   }
-}
-
-/** @param {unknown} result @param {number} maxBytes */
-function encode(result, maxBytes) {
-  const payload = Buffer.from(bytesOf(result)); // a copy, since the handler may reuse its buffer
-  if (payload.length > maxBytes) throw new Error(`it exceeds ${maxBytes} bytes`);
-  return payload;
-}
-
-/** @param {string} filter @param {string} topic */
-function matches(filter, topic) {
-  if (topic.startsWith("$") && !filter.startsWith("$")) return false;
-  const [wanted, levels] = [filter.split("/"), topic.split("/")];
-  const fixed = wanted.at(-1) === "#" ? wanted.slice(0, -1) : wanted;
-  const fits = fixed === wanted ? levels.length === fixed.length : levels.length >= fixed.length;
-  return fits && fixed.every((level, i) => level === "+" || level === levels[i]);
 }
 
 module.exports = { Settlements };

@@ -1,15 +1,21 @@
 // Keeps a connection to one of the brokers until it is stopped or refused.
 const { setTimeout: sleep } = require("node:timers/promises");
-const { Dispatcher, STOP_GRACE } = require("./dispatcher.js");
+const { STOP_GRACE } = require("./dispatcher.js");
 const { Lost, Refused, TakenOver, WorkError } = require("./errors.js");
 const { Session, TICK } = require("./session.js");
 const { Settings } = require("./settings.js");
+const { Settlements } = require("./settlements.js");
 const { onTermination } = require("./signals.js");
 const { printable } = require("./text.js");
 
 /** @import { Handler, Options } from "../index.js" */
 
-const MAX_RECONNECT_MILLIS = 5000;
+/** The longest waits between two attempts to connect. The first must be well within a lease. */
+const RECONNECT_MILLIS = 1000;
+const REFUSED_RECONNECT_MILLIS = 5000;
+/** How long a worker that stops waits for its last results to be saved, and then for its DISCONNECT to leave. */
+const SAVE_MILLIS = 5000;
+const DISCONNECT_MILLIS = 1000;
 
 /** @param {string} group @param {Handler} handler @param {Options} [options] */
 async function work(group, handler, options = {}) {
@@ -27,17 +33,20 @@ async function work(group, handler, options = {}) {
 
 class Worker {
   #settings;
+  #settlements;
   #dispatcher;
   /** @type {Session | undefined} */
   #session;
   #drainEnds = Infinity;
+  #leavesAt = Infinity;
   /** The jobs that were running when the drain's time had passed. @type {number | undefined} */
   #unfinished;
 
   /** @param {Settings} settings @param {Handler} handler */
   constructor(settings, handler) {
     this.#settings = settings;
-    this.#dispatcher = new Dispatcher(settings, handler, () => this.#session?.connection.batch());
+    this.#settlements = new Settlements(settings, handler);
+    this.#dispatcher = this.#settlements.dispatcher;
   }
 
   stop() {
@@ -50,11 +59,13 @@ class Worker {
     const timer = setInterval(() => this.#tick(), TICK);
     try {
       await this.#stayConnected();
-      const givesUp = Math.min(performance.now(), this.#drainEnds) + STOP_GRACE;
-      while (running.size > 0 && performance.now() < givesUp) await sleep(TICK);
     } finally {
       clearInterval(timer);
+      this.#abandonAll("the worker has ended");
     }
+    const unsaved = this.#settlements.results.size;
+    if (unsaved > 0)
+      this.#settings.log.warn(`results that the broker has not saved, whose jobs may run again: ${unsaved}`);
     this.#settings.log.info(`stopped: ${this.#dispatcher.totals()}`);
     const unfinished = this.#unfinished || running.size;
     if (unfinished) {
@@ -67,39 +78,63 @@ class Worker {
     const reported = new Set();
     let everJoined = false;
     let failures = 0;
-    for (let next = 0; await this.#backOff(failures); next++) {
+    let lateConnects = 0;
+    for (let next = 0; !this.#isFinished(); next++) {
       const address = brokers[next % brokers.length];
       const started = performance.now();
-      const session = (this.#session = new Session(this.#settings, this.#dispatcher));
-      const end = await session.run(address).catch((error) => (error instanceof Lost ? error : Promise.reject(error)));
+      const session = (this.#session = new Session(this.#settings, this.#settlements));
+      const end = await session
+        .run(address, () => this.#isOverdue())
+        .catch((error) => (error instanceof Lost ? error : Promise.reject(error)));
       if (!end) return;
       const cause = `${address.name}: ${printable(end.message)}`;
       everJoined ||= session.joined;
-      if (end instanceof TakenOver) throw new WorkError(`${cause}; give each worker its own clientId`);
+      if (session.mayConnectLate) lateConnects++;
+      // One of this worker's own CONNECTs may have taken the session over.
+      if (end instanceof TakenOver && lateConnects-- === 0)
+        throw new WorkError(`${cause}; give each worker its own clientId`);
       // At the start a refusal is a mistake in the options; later the broker is being changed.
       if (end instanceof Refused && !everJoined) throw new WorkError(cause);
       if (session.joined) reported.clear();
-      if (!reported.has(cause) && !this.#dispatcher.stopping) log.warn(`${cause}; trying again`);
+      if (!reported.has(cause) && !this.#isFinished()) log.warn(`${cause}; trying again`);
       reported.add(cause);
-      failures = session.joined && performance.now() - started > MAX_RECONNECT_MILLIS ? 0 : failures + 1;
+      failures = session.joined && performance.now() - started > RECONNECT_MILLIS ? 0 : failures + 1;
+      const mayWait = end instanceof Refused && !this.#settlements.lease.isValid();
+      await this.#backOff(failures, mayWait ? REFUSED_RECONNECT_MILLIS : RECONNECT_MILLIS);
     }
   }
 
   /**
-   * All brokers are tried before each wait, which is randomised to spread a pool's reconnects. False at a stop.
-   * @param {number} failures
+   * All brokers are tried before each wait, which is randomised to spread a pool's reconnects.
+   * @param {number} failures @param {number} maxMillis
    */
-  async #backOff(failures) {
+  async #backOff(failures, maxMillis) {
     const rounds = failures / this.#settings.brokers.length;
-    const limit = rounds > 0 && Number.isInteger(rounds) ? Math.min(MAX_RECONNECT_MILLIS, 100 * 2 ** rounds) : 0;
+    const limit = rounds > 0 && Number.isInteger(rounds) ? Math.min(maxMillis, 100 * 2 ** rounds) : 0;
     const until = performance.now() + (limit * (1 + Math.random())) / 2;
-    while (performance.now() < until && !this.#dispatcher.stopping) await sleep(TICK);
-    return !this.#dispatcher.stopping;
+    while (performance.now() < until && !this.#isFinished()) await sleep(TICK);
+  }
+
+  /** A worker that stops still connects, for as long as it has jobs to claim or results to report. */
+  #isFinished() {
+    const settlements = this.#settlements;
+    return (
+      this.#dispatcher.stopping && (this.#isOverdue() || (!settlements.isBusy() && settlements.results.size === 0))
+    );
+  }
+
+  #isOverdue() {
+    return performance.now() >= this.#leavesAt;
+  }
+
+  /** @param {string} why */
+  #abandonAll(why) {
+    this.#dispatcher.running.forEach((delivery) => this.#dispatcher.abandon(delivery, why));
   }
 
   #tick() {
-    this.#dispatcher.checkDeadlines();
-    this.#session?.settlements.extend();
+    this.#settlements.tick();
+    this.#session?.tick();
     if (this.#dispatcher.stopping) this.#continueDrain();
   }
 
@@ -108,16 +143,17 @@ class Worker {
     const { running } = this.#dispatcher;
     if (this.#drainEnds === Infinity) {
       this.#drainEnds = now + this.#settings.drainTimeout;
+      this.#leavesAt = this.#drainEnds + STOP_GRACE;
       this.#settings.log.info(`stopping; jobs still running: ${running.size}`);
     }
     if (now >= this.#drainEnds && this.#unfinished === undefined) {
       this.#unfinished = running.size;
-      this.#dispatcher.release(running, "the worker stops, and its drainTimeout has passed");
+      this.#abandonAll("the worker stops, and its drainTimeout has passed");
     }
-    // The connection stays until the jobs have stopped, so that no other worker overlaps them.
-    if (!this.#session?.mayHaveJobs() || now >= this.#drainEnds + STOP_GRACE) {
+    if (running.size === 0) this.#leavesAt = Math.min(this.#leavesAt, now + SAVE_MILLIS);
+    const hasNothingToSay = !this.#session?.mayHaveLease() && this.#isFinished();
+    if (hasNothingToSay || now >= this.#leavesAt + DISCONNECT_MILLIS)
       this.#session?.connection.close(new Lost("stopped"));
-    }
   }
 }
 

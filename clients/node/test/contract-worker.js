@@ -19,6 +19,10 @@ async function handle(job) {
   }
   if (verb === "sleep") await sleep(Number(millis));
   if (verb === "block") await Promise.resolve(Number(millis)).then(block);
+  if (verb === "stall") {
+    block(Number(millis));
+    await sleep(500, undefined, { signal: job.signal });
+  }
   if (verb === "chained")
     throw new Error(`cannot store ${"x".repeat(5000)}`, { cause: new Error("connection refused") });
   if (verb === "fail" && job.attempt === 1) throw new Error("not yet");

@@ -137,6 +137,17 @@ class NodePackageIT {
     }
 
     @Test
+    void aJobThatBlocksTheEventLoopForLongerThanItsLeaseGoesOn() throws IOException {
+        create("--lease=5s");
+        group.publish("a", "stall-6000");
+
+        ContractWorker worker = group.start(WorkerKind.NODE, "until-empty=true");
+
+        worker.assertExits(0, "stopped: 1 done, 0 retried, 0 dead, 0 abandoned");
+        assertThat(worker.process.output()).containsOnlyOnce("working on");
+    }
+
+    @Test
     void theTestsRunTheOldestMqttJsThatThePackageAllows() throws IOException {
         assertThat(mqttOf(WorkerPackages.CLIENTS.resolve("node"))).isEqualTo("^" + mqttOf(SCRIPTS));
     }
