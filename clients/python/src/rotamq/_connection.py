@@ -1,6 +1,7 @@
 """One MQTT connection: Paho, driven by the event loop, so that a single thread uses it."""
 
 import asyncio
+import math
 import socket
 import ssl
 import threading
@@ -17,8 +18,6 @@ from ._process import keep_from_children
 from ._settings import Address, Settings
 
 Pairs = Sequence[tuple[str, str]]
-
-LOOKUP_TOPIC = "$SYS/group"
 
 _TEMPORARY = {0x80, 0x88, 0x89, 0x97, 0x9C, 0x9D, 0x9F}
 _OTHER_ERROR = 0x83
@@ -100,6 +99,10 @@ class Connection:
     def __init__(self, settings: Settings, received: Callable[[MQTTMessage], None], ended: Callable[[], None]) -> None:
         self.end: Lost | None = None
         self.max_packet_size = 268_435_455
+        self.keep_alive = settings.keep_alive
+        """Paho ignores the broker's, and sends no pings here."""
+        self.heard = -math.inf
+        """When bytes last came."""
         self._settings = settings
         self._received = received
         self._ended = ended
@@ -110,8 +113,6 @@ class Connection:
         self._unacknowledged: dict[int, Callable[[Answer], None]] = {}
         self._queued: deque[tuple[str, bytes, Properties | None, Callable[[Answer], None]]] = deque()
         self._window = 65_535
-        self._keep_alive = settings.keep_alive
-        self._heard = self._probed = self._loop.time()
         self._messages = 0
         self._accepted = False
 
@@ -123,7 +124,6 @@ class Connection:
         client.on_disconnect = self._disconnected
         client.on_message = self._message
         client.on_subscribe = lambda _c, _d, mid, codes, answer: self._answered(mid, _answer(codes[0], answer))
-        client.on_unsubscribe = lambda _c, _d, mid, codes, answer: self._answered(mid, _answer(codes[0], answer))
         client.on_socket_open = self._opened
         properties = _properties(PacketTypes.CONNECT, pairs)
         properties.ReceiveMaximum = self._settings.window
@@ -135,10 +135,6 @@ class Connection:
         self.check()
         properties = _properties(PacketTypes.SUBSCRIBE, pairs)
         return await self._request(self._client.subscribe(topic_filter, 1, properties=properties)[1])
-
-    async def unsubscribe(self, topic_filter: str) -> None:
-        self.check()
-        await self._request(self._client.unsubscribe(topic_filter)[1])
 
     def publish(
         self,
@@ -163,19 +159,6 @@ class Connection:
     def check(self) -> None:
         if self.end:
             raise self.end
-
-    def keep_alive(self) -> None:
-        """Paho ignores the broker's keep alive and has no call for a ping, so an idle request serves as one."""
-        now = self._loop.time()
-        if self.end or not self._accepted:
-            return
-        # Silence counts from a request, so that a blocked event loop is not taken for a silent broker.
-        if self._heard < self._probed:
-            if now - self._probed > self._keep_alive:
-                self.close(Lost(f"no answer for {self._keep_alive} s"))
-        elif now - self._probed > self._keep_alive / 2:
-            self._probed = now
-            self._client.unsubscribe(LOOKUP_TOPIC)
 
     def disconnect(self) -> None:
         self._client.disconnect()
@@ -206,7 +189,7 @@ class Connection:
                 self._client.tls_set_context(context)
             # Otherwise Paho would write, and call back, on this thread.
             self._client.on_socket_register_write = lambda *_: None
-            self._client.connect(address.host, address.port, self._keep_alive, clean_start=True, properties=properties)
+            self._client.connect(address.host, address.port, self.keep_alive, clean_start=True, properties=properties)
         except (OSError, ValueError) as error:
             failure = _tls_refusal(error) or Lost(f"cannot connect: {error}")
         try:
@@ -226,7 +209,6 @@ class Connection:
             opened.close()
         else:
             self._socket = opened
-            self._heard = self._probed = self._loop.time()
             self._client.on_socket_register_write = lambda *_: self._write_soon()
             self._client.on_socket_close = lambda *_: self._unregister()
             opened.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
@@ -251,7 +233,7 @@ class Connection:
             self._loop.add_writer(self._socket, self._write, True)
 
     def _read(self) -> None:
-        self._heard = self._loop.time()
+        self.heard = self._loop.time()
         for _ in range(_PACKETS_PER_TURN):
             if self.end:
                 return
@@ -299,8 +281,13 @@ class Connection:
 
     def _acknowledged(self, _client: Client, _data: None, mid: int, code: Any, properties: Any) -> None:
         if then := self._unacknowledged.pop(mid, None):
-            self._loop.call_soon(then, _answer(code, properties))
-            self._loop.call_soon(self._send_queued)
+            self._loop.call_soon(self._confirm, then, _answer(code, properties))
+
+    def _confirm(self, then: Callable[[Answer], None], answer: Answer) -> None:
+        """Outside Paho's callback, which holds a lock. What an ended connection has not confirmed is sent again."""
+        if not self.end:
+            then(answer)
+            self._send_queued()
 
     def _message(self, _client: Client, _data: None, message: MQTTMessage) -> None:
         self._messages += 1
@@ -309,7 +296,7 @@ class Connection:
     def _connected(self, client: Client, _data: None, _flags: Any, code: Any, properties: Any) -> None:
         self._accepted = True
         self._window = getattr(properties, "ReceiveMaximum", self._window)
-        self._keep_alive = getattr(properties, "ServerKeepAlive", 0) or self._keep_alive
+        self.keep_alive = getattr(properties, "ServerKeepAlive", 0) or self.keep_alive
         self.max_packet_size = getattr(properties, "MaximumPacketSize", self.max_packet_size)
         self._answered(_CONNACK, _answer(code, properties))
 

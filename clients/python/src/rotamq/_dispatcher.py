@@ -9,16 +9,16 @@ import os
 import sys
 import threading
 import traceback
-from collections import deque
+from collections import OrderedDict, deque
 from collections.abc import Awaitable, Callable
 from concurrent.futures import Future
-from dataclasses import dataclass
 from queue import SimpleQueue
 from typing import Any, NoReturn
 
+from ._delivery import Delivery
 from ._job import Dead, Job, Retry
 from ._settings import Flag, Settings
-from ._text import log, printable
+from ._text import log
 
 Handler = Callable[[Job], object]
 
@@ -26,53 +26,28 @@ TICK = 0.1
 """The seconds between two looks at all deadlines."""
 STOP_GRACE = 5.0
 """The seconds in which a job that was told to stop is expected to do so."""
-
-
-@dataclass(slots=True, eq=False)
-class Delivery:
-    """A job on the connection that it came by."""
-
-    job: Job
-    queue: str
-    """Deliveries with the same one run one after another."""
-    ended: Callable[["Delivery", object, BaseException | None], None]
-    settle_topic: str
-    partition: int
-    offset: int
-    response_topic: str | None
-    correlation: bytes | None
-    extend_every: float = math.inf
-    extend_at: float = math.inf
-    deadline: float = math.inf
-    started: bool = False
-    timed_out: bool = False
-    released: bool = False
-    """The broker has it back, so its result does not count."""
-    task: asyncio.Future[Any] | None = None
-
-    def __str__(self) -> str:
-        return f"{printable(self.job.topic)} (job {self.job.id})"
+_BLOCKED = 0.5
+"""After so long without a tick, something has blocked the event loop."""
 
 
 class Dispatcher:
-    """It outlives connections, so that a job that is still running keeps its key from its own repeat."""
-
-    def __init__(self, settings: Settings, handler: Handler, stop: Flag) -> None:
+    def __init__(self, settings: Settings, handler: Handler, stop: Flag, may_begin: Callable[[], bool]) -> None:
         self.running: set[Delivery] = set()
         self._stop = stop
         self._stopped = False
         self._settings = settings
         self._handler = handler
+        self._may_begin = may_begin
         self._is_async = inspect.iscoroutinefunction(handler)
         self._loop = asyncio.get_running_loop()
         self._queues: dict[str, deque[Delivery]] = {}
-        self._ready: deque[Delivery] = deque()
+        self._ready: OrderedDict[Delivery, None] = OrderedDict()
         """The heads of the queues that have no running job."""
         self._for_threads: SimpleQueue[Delivery | None] = SimpleQueue()
         self._from_threads: deque[tuple[Delivery, object, BaseException | None]] = deque()
         self._threads: list[threading.Thread] = []
         self._context = contextvars.copy_context()
-        self._checked = self._loop.time()
+        self._checked = self._caught_up = self._loop.time()
         self._will_start = False
         self._will_collect = False
         self._totals = {"done": 0, "retried": 0, "dead": 0, "abandoned": 0}
@@ -90,22 +65,27 @@ class Dispatcher:
         queue = self._queues.setdefault(delivery.queue, deque())
         queue.append(delivery)
         if len(queue) == 1:
-            self._ready.append(delivery)
-            self._start_soon()
+            self._ready[delivery] = None
+            self.schedule()
 
-    def release(self, deliveries: list[Delivery]) -> None:
-        """Gives up deliveries that the broker hands out again. A running one keeps its slot and key until it ends."""
-        for delivery in deliveries:
-            delivery.released = True
-            if delivery in self.running:
-                self._cancel(delivery)
-            elif delivery in self._queues.get(delivery.queue, ()):
-                self._remove(delivery)
-        self._start_soon()
+    def abandon(self, delivery: Delivery) -> bool:
+        """Tells a running job to stop, which keeps its slot and key until it does. False if it needs no telling."""
+        if delivery.job.cancelled or delivery.returned or delivery not in self.running:
+            return False
+        delivery.abandoned = True
+        self._cancel(delivery)
+        return True
+
+    def abandon_all(self) -> None:
+        for delivery in self.running:
+            self.abandon(delivery)
 
     def check_deadlines(self) -> None:
-        now = self._checked = self._loop.time()
-        for delivery in [each for each in self.running if each.deadline <= now]:
+        now = self._loop.time()
+        if now - self._checked > _BLOCKED:
+            self._caught_up = now + TICK
+        self._checked = now
+        for delivery in [each for each in self.running if each.deadline <= now and not each.returned]:
             if delivery.job.cancelled:
                 delivery.deadline = math.inf
                 log.error("%s was told to stop, but runs on and keeps its slot; check job.cancelled", delivery)
@@ -120,8 +100,7 @@ class Dispatcher:
 
     def close(self) -> None:
         self.stop()
-        self.release(list(self.running))
-        self._checked = math.inf
+        self.abandon_all()
         for _ in self._threads:
             self._for_threads.put(None)
         if not self.running:  # they are idle, and end at once
@@ -129,36 +108,32 @@ class Dispatcher:
                 thread.join(TICK)
 
     def _cancel(self, delivery: Delivery) -> None:
-        if not delivery.job.cancelled:
-            delivery.job.cancelled = True
-            delivery.deadline = self._loop.time() + STOP_GRACE
-            if delivery.task:
-                delivery.task.cancel()
+        delivery.job.cancelled = True
+        delivery.deadline = self._loop.time() + STOP_GRACE
+        if delivery.task:
+            delivery.task.cancel()
 
-    def _remove(self, delivery: Delivery) -> None:
+    def remove(self, delivery: Delivery) -> None:
         queue = self._queues[delivery.queue]
         was_head = queue[0] is delivery
         queue.remove(delivery)
+        self._ready.pop(delivery, None)
         if not queue:
             del self._queues[delivery.queue]
         elif was_head:
-            self._ready.append(queue[0])
+            self._ready[queue[0]] = None
 
-    def _start_soon(self) -> None:
-        """After the other packets of this turn, or the threads would take the GIL at each read of the socket."""
+    def schedule(self) -> None:
+        """Starts jobs after the other packets of this turn, or the threads would take the GIL at each read."""
         if not self._will_start:
             self._will_start = True
             self._loop.call_soon(self._start_jobs)
 
     def _start_jobs(self) -> None:
         self._will_start = False
-        while self._ready and (self._ready[0].released or self._has_free_slot()):
-            delivery = self._ready.popleft()
-            if not delivery.released:
-                self._start(delivery)
-
-    def _has_free_slot(self) -> bool:
-        return len(self.running) < self._settings.concurrency and not self.stopping
+        slots = self._settings.concurrency
+        while self._ready and len(self.running) < slots and not self.stopping and self._may_begin():
+            self._start(self._ready.popitem(last=False)[0])
 
     def _start(self, delivery: Delivery) -> None:
         self.running.add(delivery)
@@ -184,6 +159,7 @@ class Dispatcher:
                 error = raised
             if os.getpid() != process:
                 _end_child(error)
+            delivery.returned = True
             self._from_threads.append((delivery, result, error))
             if not self._will_collect:  # waking the loop is a system call
                 self._will_collect = True
@@ -197,6 +173,7 @@ class Dispatcher:
 
     def _returned(self, delivery: Delivery, result: object, error: BaseException | None) -> None:
         if isinstance(result, Awaitable | Future):  # as from a lambda around an async function, which has not run yet
+            delivery.returned = False
             self._await(delivery, lambda: result)
         else:
             self._finish(delivery, result, error)
@@ -209,7 +186,7 @@ class Dispatcher:
             try:
                 result = call()
                 while isinstance(result, Awaitable | Future):  # a handler may return work that is still to be done
-                    result = await (asyncio.wrap_future(result) if isinstance(result, Future) else result)
+                    result = await (_result_of(result) if isinstance(result, Future) else result)
             except (Exception, SystemExit) as raised:
                 result, error = None, raised
             if os.getpid() != process:
@@ -231,14 +208,19 @@ class Dispatcher:
 
     async def _let_loop_catch_up(self, delivery: Delivery) -> None:
         """After a job has blocked the loop, the worker talks to the broker before another may block it."""
-        while self._loop.time() - self._checked > 5 * TICK and not delivery.job.cancelled:
-            delivery.deadline = math.inf
-            await asyncio.sleep(2 * TICK)
-            delivery.deadline = self._loop.time() + (self._settings.timeout or math.inf)
+        if not self._is_loop_late():
+            return
+        delivery.deadline = math.inf
+        while self._is_loop_late() or not self._may_begin():
+            await asyncio.sleep(TICK)
+        delivery.deadline = self._loop.time() + (self._settings.timeout or math.inf)
+
+    def _is_loop_late(self) -> bool:
+        return not self._caught_up <= self._loop.time() <= self._checked + _BLOCKED
 
     def _finish(self, delivery: Delivery, result: object, error: BaseException | None) -> None:
         self.running.remove(delivery)
-        self._remove(delivery)
+        self.remove(delivery)
         delivery.task = None
         if delivery.timed_out:
             # A handler that sees `cancelled` may simply return, with its work half done.
@@ -247,12 +229,21 @@ class Dispatcher:
             result, error = None, result
         elif inspect.isgenerator(result) or inspect.isasyncgen(result):
             result, error = None, TypeError("the handler has returned a generator, which nobody runs")
-        if delivery.released:
-            self._totals["abandoned"] += 1
-        else:
-            self._totals["done" if error is None else "dead" if isinstance(error, Dead) else "retried"] += 1
-            delivery.ended(delivery, result, error)
+        outcome = "done" if error is None else "dead" if isinstance(error, Dead) else "retried"
+        self._totals["abandoned" if delivery.abandoned else outcome] += 1
+        delivery.ended(delivery, result, error)
         self._start_jobs()
+
+
+async def _result_of(future: Future[object]) -> object:
+    """Work that an executor has begun cannot be cancelled, and its job keeps the key until it ends."""
+    wrapped = asyncio.wrap_future(future)
+    try:
+        return await asyncio.shield(wrapped)
+    except asyncio.CancelledError:
+        if future.cancel():
+            raise
+        return await wrapped
 
 
 def _end_child(error: BaseException | None) -> NoReturn:

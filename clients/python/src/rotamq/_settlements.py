@@ -1,200 +1,171 @@
-"""Turns one connection's messages into jobs, and tells the broker what became of them."""
+"""Turns the broker's messages into jobs, and tells it which of them run and what became of the others."""
 
 import asyncio
-import functools
-from datetime import datetime
+from collections.abc import Iterable, Mapping
 
-from paho.mqtt.client import MQTTMessage, topic_matches_sub
+from paho.mqtt.client import MQTTMessage
 
-from ._connection import Answer, Connection
-from ._dispatcher import Delivery, Dispatcher
-from ._job import Dead, Job, Retry, encode
-from ._order import PartitionOrder
-from ._settings import Settings
-from ._text import cause, log, printable, trace
+from ._connection import Connection, Pairs
+from ._delivery import Delivery
+from ._dispatcher import Dispatcher, Handler
+from ._job import Dead, Retry
+from ._lease import HEARTBEAT_TOPIC, HeartbeatAnswer, Lease
+from ._replies import ENVELOPE_BYTES, Replies
+from ._results import Results
+from ._settings import Flag, Settings
+from ._text import cause, log, trace
 
-_BROKERS = frozenset(
-    "stream partition offset key job-id time publisher attempt stream-id ack-timeout-ms rotamq-settle".split()
-)
-_REPORT_SECONDS = 20
-"""Without a deadline, an extension still tells the broker that the job is not stuck."""
-_ENVELOPE_BYTES = 512
-"""More than a settlement takes besides its error."""
+_RESULTS_PER_HEARTBEAT = 1024
+"""After so many, a heartbeat goes early, so that a fast worker need not keep many."""
 
 
 class Settlements:
-    def __init__(self, settings: Settings, connection: Connection, dispatcher: Dispatcher) -> None:
-        self.unsettled: dict[Delivery, None] = {}
-        self.replying = 0
-        self.group: dict[str, str] = {}
-        """What the latest SUBACK says about the group."""
-        self._settings = settings
+    """It outlives connections, as the jobs do."""
+
+    def __init__(self, settings: Settings, handler: Handler, stop: Flag) -> None:
+        self.lease = Lease(asyncio.get_running_loop().time)
+        self.results = Results(self.lease)
+        self.dispatcher = Dispatcher(settings, handler, stop, self._may_begin)
+        self.unsettled: dict[str, Delivery] = {}
+        """By their names."""
+        self._replies = Replies(settings)
+        self._connection: Connection | None = None
+        """From its claim to its end."""
+        self._max_error_bytes = 1024
+        self._order = "key"
+        self._max_attempts = 0
+        self._results_since_heartbeat = 0
+        self._awaited = 0
+        """No job begins until this heartbeat is answered."""
+
+    def is_busy(self) -> bool:
+        """Whether a job has begun and has no result yet."""
+        return any(each.started for each in self.unsettled.values())
+
+    def describe_group(self, options: Mapping[str, str] | HeartbeatAnswer) -> None:
+        self._order = options.get("group-order") or self._order
+        self._max_attempts = int(options.get("group-max-attempts") or self._max_attempts)
+
+    def claim(self, connection: Connection) -> None:
         self._connection = connection
-        self._dispatcher = dispatcher
-        self._order = PartitionOrder()
-        self._loop = asyncio.get_running_loop()
+        self._max_error_bytes = max(32, min(1024, connection.max_packet_size - ENVELOPE_BYTES))
+        self.lease.keep_alive = connection.keep_alive
+        self.results.repeat(connection)
+        self._pause_for_recalls()
+        self._replies.repeat(connection)
+
+    def connection_ended(self) -> None:
+        """The broker takes back the jobs that have not begun, since the next claim does not name them."""
+        self._connection = None
+        self.lease.connection_ended()
+        for delivery in [each for each in self.unsettled.values() if not each.started]:
+            self._drop(delivery)
+
+    def heartbeat(self) -> None:
+        if not self._connection:
+            return
+        lines = ["leaving"] if self.dispatcher.stopping else []
+        for each in self.unsettled.values():
+            if each.started:
+                lines.append(f"{'stopping' if each.job.cancelled else 'running'} {each.name}")
+        self._results_since_heartbeat = 0
+        self._connection.publish(HEARTBEAT_TOPIC, self.lease.heartbeat(lines))
+
+    def tick(self) -> None:
+        self.lease.tick()
+        if self.lease.is_due():
+            self.heartbeat()
+        if self.lease.is_lost():
+            self._stop(self.dispatcher.running, "the lease could not be renewed")
+        self.dispatcher.check_deadlines()
 
     def received(self, message: MQTTMessage) -> None:
-        delivery = self._read(message)
-        self.unsettled[delivery] = None
-        if self._is_pipelined() and not self._order.admits(delivery.partition, delivery.offset):
-            self._return_for_order(delivery)
-        else:
-            self._dispatcher.submit(delivery)
-
-    def extend(self) -> None:
-        """Also the waiting jobs, since a deadline counts from the delivery. Not one that ignores its time limit."""
-        now = self._loop.time()
-        for delivery in [each for each in self.unsettled if each.extend_at <= now and not each.timed_out]:
-            delivery.extend_at = now + delivery.extend_every
-            self._connection.publish(delivery.settle_topic, b"extend", then=functools.partial(self._extended, delivery))
-
-    def release_all(self) -> None:
-        self._dispatcher.release(list(self.unsettled))
-        self.unsettled.clear()
-
-    def return_waiting(self) -> None:
-        """Frees them for other workers, unless they must stay behind a running job of their partition."""
-        if self._is_pipelined():
+        if message.topic == HEARTBEAT_TOPIC:
+            self._answered(HeartbeatAnswer(message.payload.decode()))
             return
-        for delivery in [each for each in self.unsettled if not each.started]:
-            del self.unsettled[delivery]
-            self._dispatcher.release([delivery])
-            self._connection.publish(delivery.settle_topic, b"return")
+        delivery = Delivery.of(message, self._order != "none", self._ended)
+        self.unsettled[delivery.name] = delivery
+        self.dispatcher.submit(delivery)
+
+    def _may_begin(self) -> bool:
+        return self.lease.answered >= self._awaited and self.lease.is_valid()
+
+    def _answered(self, answer: HeartbeatAnswer) -> None:
+        self.lease.update(answer)
+        self.describe_group(answer)
+        if saved := answer.get("saved"):
+            self.results.saved(int(saved), set(answer.all("keep")))
+        for name in answer.all("stop") + answer.all("recall"):
+            if (delivery := self.unsettled.get(name)) and not delivery.started:
+                self._drop(delivery)
+                self._report(delivery, "return")
+        stopped = [self.unsettled[name] for name in answer.all("stop") if name in self.unsettled]
+        self._stop(stopped, "the broker has taken the job back")
+        self.dispatcher.schedule()
+
+    def _stop(self, deliveries: Iterable[Delivery], why: str) -> None:
+        for delivery in deliveries:
+            if self.dispatcher.abandon(delivery):
+                log.warning("stopping %s: %s", delivery, why)
+
+    def _drop(self, delivery: Delivery) -> None:
+        del self.unsettled[delivery.name]
+        self.dispatcher.remove(delivery)
 
     def _is_pipelined(self) -> bool:
-        return self.group.get("group-order") not in ("none", "key")
-
-    def _read(self, message: MQTTMessage) -> Delivery:
-        brokers: dict[str, str] = {}
-        properties: dict[str, str] = {}
-        # A publisher may use the broker's names, but its properties come first.
-        for name, value in reversed(getattr(message.properties, "UserProperty", ())):
-            found = brokers if name in _BROKERS and name not in brokers else properties
-            found.setdefault(_with_marks(name), _with_marks(value))
-        response_topic = getattr(message.properties, "ResponseTopic", None)
-        job = Job(
-            id=brokers["job-id"],
-            key=brokers.get("key", ""),
-            topic=message.topic,
-            payload=message.payload,
-            attempt=int(brokers["attempt"]),
-            time=datetime.fromisoformat(brokers["time"]),
-            publisher=brokers.get("publisher", ""),
-            properties=properties,
-        )
-        delivery = Delivery(
-            job=job,
-            queue=job.id if self.group.get("group-order") == "none" else job.key,
-            ended=self._ended,
-            settle_topic=brokers["rotamq-settle"],
-            partition=int(brokers["partition"]),
-            offset=int(brokers["offset"]),
-            response_topic=response_topic and _with_marks(response_topic),
-            correlation=getattr(message.properties, "CorrelationData", None),
-        )
-        millis = brokers.get("ack-timeout-ms", "")  # the publisher's, if the group has none
-        delivery.extend_every = int(millis) / 3000 if millis.isdecimal() and len(millis) < 19 else _REPORT_SECONDS
-        delivery.extend_at = self._loop.time() + delivery.extend_every
-        return delivery
-
-    def _extended(self, delivery: Delivery, answer: Answer) -> None:
-        if answer.code < 0x80 or delivery not in self.unsettled:
-            return
-        log.warning("the broker has taken %s back: %s", delivery, printable(answer.reason))
-        del self.unsettled[delivery]
-        self._dispatcher.release([delivery])
-        self._hold_back_successors(delivery)
+        """Whether several jobs of a partition come at a time, which must end in order."""
+        return self._order not in ("none", "key")
 
     def _ended(self, delivery: Delivery, result: object, error: BaseException | None) -> None:
-        if error is not None:  # an exception that has a length can be false
-            log.warning(
-                "%s %s: %s%s", "dead" if isinstance(error, Dead) else "retry", delivery, cause(error), trace(error)
-            )
-        limit = int(self.group.get("group-max-attempts", 0))
-        is_final = error is None or isinstance(error, Dead) or 0 < limit <= delivery.job.attempt
-        topic = delivery.response_topic
-        if topic is not None and is_final and any(topic_matches_sub(each, topic) for each in self._settings.reply):
-            self._reply(delivery, topic, result, error)
+        if delivery.abandoned:
+            self._give_back(delivery, "return")
             return
-        if topic is not None and result is not None:
-            log.warning("cannot reply to %s: the option reply does not allow %s", delivery, printable(topic))
+        if error is not None:  # an exception that has a length can be false
+            verdict = "dead" if isinstance(error, Dead) else "retry"
+            log.warning("%s %s: %s%s", verdict, delivery, cause(error), trace(error))
+        if (topic := delivery.response_topic) is not None:
+            is_final = error is None or isinstance(error, Dead) or 0 < self._max_attempts <= delivery.job.attempt
+            if is_final and self._replies.allow(topic):
+                self._reply(delivery, result, error)
+                return
+            if result is not None:
+                self._replies.cannot_send(delivery, f"the option reply does not allow {topic}")
         self._settle(delivery, error)
 
-    def _reply(self, delivery: Delivery, topic: str, result: object, error: BaseException | None) -> None:
-        """The job is settled after the reply's PUBACK, so that a crash repeats it and does not lose the reply."""
-        room = (
-            self._connection.max_packet_size - _ENVELOPE_BYTES - len(topic.encode()) - len(delivery.correlation or b"")
-        )
-        if room < 0:
-            self._settle_unanswered(delivery, error, "it exceeds the broker's Maximum Packet Size")
-            return
-        payload, problem = b"", "" if error is None else cause(error, 300)
-        try:
-            payload = _encode(result, min(room, self._settings.max_reply_size))
-        except (TypeError, ValueError, RecursionError) as unfit:
-            problem = f"the job is done, but its result cannot be sent: {unfit}"
-            log.warning("cannot reply to %s: %s", delivery, printable(problem))
+    def _reply(self, delivery: Delivery, result: object, error: BaseException | None) -> None:
+        """A job whose reply is refused is not done. It cannot be retried in order if its successors may have begun."""
 
-        def acknowledged(answer: Answer) -> None:
-            self.replying -= 1
-            if answer.code >= 0x80:
-                self._settle_unanswered(delivery, error, answer.reason)
-            else:
-                self._settle(delivery, error)
+        def answered(refusal: str | None) -> None:
+            failure = Dead if self._is_pipelined() else Retry
+            self._settle(delivery, failure(f"cannot reply: {refusal}") if refusal and error is None else error)
 
-        self.replying += 1
-        pairs = [("error", printable(problem, 300))] if problem else []
-        self._connection.publish(topic, payload, pairs, delivery.correlation, acknowledged)
-
-    def _settle_unanswered(self, delivery: Delivery, error: BaseException | None, why: str) -> None:
-        """A job whose reply is lost is not done. It cannot be retried in order if its successors may have begun."""
-        log.warning("cannot reply to %s: %s", delivery, printable(why))
-        failure = Dead if self._is_pipelined() else Retry
-        self._settle(delivery, failure(f"cannot reply: {why}") if error is None else error)
+        self._replies.send(self._connection, delivery, result, error, answered)
 
     def _settle(self, delivery: Delivery, error: BaseException | None) -> None:
-        if delivery not in self.unsettled:
-            return
-        del self.unsettled[delivery]
         if error is None:
-            self._connection.publish(delivery.settle_topic, b"done")
+            self._report(delivery, "done")
             return
-        room = max(32, min(1024, self._connection.max_packet_size - _ENVELOPE_BYTES))
+        pairs = [("rotamq-error", cause(error, self._max_error_bytes))]
         if isinstance(error, Dead):
-            verdict = f"dead {cause(error, min(room, 300))}"
+            self._report(delivery, f"dead {cause(error, min(300, self._max_error_bytes))}", pairs)
         elif isinstance(error, Retry) and error.after is not None:
-            verdict = f"retry {round(error.after * 1000)}ms"
+            self._give_back(delivery, f"retry {round(error.after * 1000)}ms", pairs)
         else:
-            verdict = "retry"
-        self._connection.publish(delivery.settle_topic, verdict.encode(), [("rotamq-error", cause(error, room))])
-        if not isinstance(error, Dead):
-            self._hold_back_successors(delivery)
+            self._give_back(delivery, "retry", pairs)
 
-    def _hold_back_successors(self, failed: Delivery) -> None:
-        if not self._is_pipelined():
-            return
-        self._order.returned(failed.partition, failed.offset)
-        waiting = [each for each in self.unsettled if each.partition == failed.partition and not each.started]
-        for each in sorted(waiting, key=lambda each: each.offset):
-            if each.offset > failed.offset:
-                self._dispatcher.release([each])
-                self._return_for_order(each)
+    def _give_back(self, delivery: Delivery, verdict: str, pairs: Pairs = ()) -> None:
+        self._report(delivery, verdict, pairs)
+        if self._is_pipelined():
+            self._pause_for_recalls()
 
-    def _return_for_order(self, delivery: Delivery) -> None:
-        """The broker sends nothing new during the delay, so the returns catch up with its deliveries."""
-        del self.unsettled[delivery]
-        self._order.returned(delivery.partition, delivery.offset)
-        self._connection.publish(delivery.settle_topic, b"return 100ms")
+    def _pause_for_recalls(self) -> None:
+        """The answer to this heartbeat recalls the jobs that must not overtake one that has gone back."""
+        self._awaited = self.lease.sent + 1
+        self.heartbeat()
 
-
-def _with_marks(text: str) -> str:
-    """Paho refuses U+FEFF in a property, although MQTT allows it, so the worker has asked for another character."""
-    return text.replace("\ufdd0", "\ufeff")
-
-
-def _encode(result: object, max_bytes: int) -> bytes:
-    payload = encode(result)
-    if len(payload) > max_bytes:
-        raise ValueError(f"it exceeds {max_bytes} bytes")
-    return payload
+    def _report(self, delivery: Delivery, verdict: str, pairs: Pairs = ()) -> None:
+        self.unsettled.pop(delivery.name, None)
+        self.results.report(self._connection, delivery.name, verdict, pairs)
+        self._results_since_heartbeat += 1
+        if self._results_since_heartbeat >= _RESULTS_PER_HEARTBEAT + len(self.unsettled):
+            self.heartbeat()

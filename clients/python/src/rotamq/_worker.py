@@ -10,14 +10,20 @@ import threading
 from typing import Unpack
 
 from ._connection import Lost, Refused, TakenOver
-from ._dispatcher import STOP_GRACE, TICK, Dispatcher, Handler
+from ._dispatcher import STOP_GRACE, TICK, Handler
 from ._job import WorkError
 from ._process import stopped_by_signals
 from ._session import Session
 from ._settings import Flag, Options, Settings
+from ._settlements import Settlements
 from ._text import log, printable
 
-_MAX_RECONNECT_SECONDS = 5.0
+_RECONNECT_SECONDS = 1.0
+"""The longest wait between two attempts to connect, which must be well within a lease."""
+_REFUSED_RECONNECT_SECONDS = 5.0
+_SAVE_SECONDS = 5.0
+"""How long a worker that stops waits for its last results to be saved."""
+_DISCONNECT_SECONDS = 1.0
 _random = random.SystemRandom()
 """The program may have seeded the shared generator, and relies on its sequence."""
 
@@ -97,7 +103,7 @@ def _checked(group: str, handler: Handler, options: Options) -> Settings:
 
 
 async def _run(settings: Settings, handler: Handler, signalled: Flag) -> None:
-    worker = _Worker(settings, Dispatcher(settings, handler, settings.stop or signalled))
+    worker = _Worker(settings, Settlements(settings, handler, settings.stop or signalled))
     running = asyncio.create_task(worker.run(), name="rotamq-worker")
     try:
         await asyncio.shield(running)
@@ -109,12 +115,14 @@ async def _run(settings: Settings, handler: Handler, signalled: Flag) -> None:
 
 
 class _Worker:
-    def __init__(self, settings: Settings, dispatcher: Dispatcher) -> None:
+    def __init__(self, settings: Settings, settlements: Settlements) -> None:
         self._settings = settings
-        self._dispatcher = dispatcher
+        self._settlements = settlements
+        self._dispatcher = settlements.dispatcher
         self._loop = asyncio.get_running_loop()
         self._session: Session | None = None
         self._drain_ends = math.inf
+        self._leaves_at = math.inf
         self._unfinished: int | None = None
         """The jobs that were running when the drain's time had passed; None until then."""
 
@@ -128,12 +136,16 @@ class _Worker:
         self._timer = self._loop.call_soon(self._tick)
         try:
             await self._stay_connected()
-            gives_up = self._loop.time() + STOP_GRACE
-            while self._dispatcher.running and self._loop.time() < min(gives_up, self._drain_ends + STOP_GRACE):
+        except WorkError:
+            self.abandon_jobs()
+            while self._dispatcher.running and not self._is_overdue():  # they get the time to clean up
                 await asyncio.sleep(TICK)
+            raise
         finally:
             self._timer.cancel()
             self._dispatcher.close()
+        if unsaved := len(self._settlements.results):
+            log.warning("results that the broker has not saved, whose jobs may run again: %d", unsaved)
         log.info("stopped: %s", self._dispatcher.totals())
         if unfinished := self._unfinished or len(self._dispatcher.running):
             raise WorkError(
@@ -141,46 +153,54 @@ class _Worker:
             )
 
     async def _stay_connected(self) -> None:
-        brokers = self._settings.brokers
         reported: set[str] = set()
         ever_joined = False
         failures = 0
-        for address in itertools.cycle(brokers):
-            await self._back_off(failures)
-            if self._dispatcher.stopping:
+        for address in itertools.cycle(self._settings.brokers):
+            if self._is_finished():
                 return
             started = self._loop.time()
-            session = self._session = Session(self._settings, self._dispatcher)
+            session = self._session = Session(self._settings, self._settlements)
             try:
-                return await session.run(address)
-            except Lost as end:
-                cause = f"{address}: {printable(str(end))}"
-                ever_joined |= session.joined
-                if isinstance(end, TakenOver):
-                    raise WorkError(f"{cause}; give each worker its own client_id") from None
-                # At the start a refusal is a mistake in the options; later the broker is being changed.
-                if isinstance(end, Refused) and not ever_joined:
-                    raise WorkError(cause) from None
+                return await session.run(address, self._is_overdue)
+            except Lost as lost:
+                end = lost
+            cause = f"{address}: {printable(str(end))}"
+            ever_joined |= session.joined
+            if isinstance(end, TakenOver):
+                raise WorkError(f"{cause}; give each worker its own client_id")
+            # At the start a refusal is a mistake in the options; later the broker is being changed.
+            if isinstance(end, Refused) and not ever_joined:
+                raise WorkError(cause)
             if session.joined:
                 reported.clear()
-            if cause not in reported and not self._dispatcher.stopping:
+            if cause not in reported and not self._is_finished():
                 reported.add(cause)
                 log.warning("%s; trying again", cause)
-            lasted = session.joined and self._loop.time() - started > _MAX_RECONNECT_SECONDS
-            failures = 0 if lasted else failures + 1
+            failures = 0 if session.joined and self._loop.time() - started > _RECONNECT_SECONDS else failures + 1
+            longest = _REFUSED_RECONNECT_SECONDS if isinstance(end, Refused) else _RECONNECT_SECONDS
+            await self._back_off(failures, longest)
 
-    async def _back_off(self, failures: int) -> None:
+    async def _back_off(self, failures: int, max_seconds: float) -> None:
         """All brokers are tried before each wait, which is randomised to spread a pool's reconnects."""
         rounds, rest = divmod(failures, len(self._settings.brokers))
-        limit = min(_MAX_RECONNECT_SECONDS, 0.1 * 2 ** min(rounds, 20)) if rounds and not rest else 0
+        limit = min(max_seconds, 0.1 * 2 ** min(rounds, 20)) if rounds and not rest else 0
         until = self._loop.time() + _random.uniform(limit / 2, limit)
-        while self._loop.time() < until and not self._dispatcher.stopping:
+        while self._loop.time() < until and not self._is_finished():
             await asyncio.sleep(TICK)
+
+    def _is_finished(self) -> bool:
+        """A worker that stops still connects, for as long as it has jobs to claim or results to report."""
+        settlements = self._settlements
+        return self._dispatcher.stopping and (self._is_overdue() or not (settlements.is_busy() or settlements.results))
+
+    def _is_overdue(self) -> bool:
+        return self._loop.time() >= self._leaves_at
 
     def _tick(self) -> None:
         """One timer serves all deadlines, which is cheaper than two for each job."""
         self._timer = self._loop.call_later(TICK, self._tick)
-        self._dispatcher.check_deadlines()
+        self._settlements.tick()
         if self._session:
             self._session.tick()
         if self._dispatcher.stopping:
@@ -193,7 +213,9 @@ class _Worker:
             log.info("stopping; jobs still running: %d", len(running))
         if now >= self._drain_ends and self._unfinished is None:
             self._unfinished = len(running)
-            self._dispatcher.release(list(running))
-        # The connection stays until the jobs have stopped, so that no other worker overlaps them.
-        if self._session and (not self._session.may_have_jobs() or now >= self._drain_ends + STOP_GRACE):
-            self._session.connection.close(Lost("stopped"))
+            self._dispatcher.abandon_all()
+        self._leaves_at = min(self._leaves_at, self._drain_ends + STOP_GRACE if running else now + _SAVE_SECONDS)
+        if not (session := self._session):
+            return
+        if now >= self._leaves_at + _DISCONNECT_SECONDS or (not session.may_have_lease() and self._is_finished()):
+            session.connection.close(Lost("stopped"))

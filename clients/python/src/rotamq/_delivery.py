@@ -1,0 +1,75 @@
+"""A job as the broker has sent it, and how far it has come in this worker."""
+
+import asyncio
+import math
+from collections.abc import Callable
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+from paho.mqtt.client import MQTTMessage
+
+from ._job import Job
+from ._text import printable
+
+Ended = Callable[["Delivery", object, BaseException | None], None]
+
+_BROKERS = frozenset(
+    "stream partition offset key job-id time publisher attempt stream-id ack-timeout-ms rotamq-settle".split()
+)
+
+
+@dataclass(slots=True, eq=False)
+class Delivery:
+    job: Job
+    name: str
+    """Its settle topic, which names this attempt on every connection."""
+    queue: str
+    """Deliveries with the same one run one after another."""
+    ended: Ended
+    response_topic: str | None
+    correlation: bytes | None
+    deadline: float = math.inf
+    started: bool = False
+    returned: bool = False
+    """Set by its thread, so that a result counts although the event loop has not seen it yet."""
+    timed_out: bool = False
+    abandoned: bool = False
+    """It was told to stop and goes back, so its result does not count."""
+    task: asyncio.Future[Any] | None = None
+
+    @classmethod
+    def of(cls, message: MQTTMessage, is_ordered: bool, ended: Ended) -> "Delivery":
+        brokers: dict[str, str] = {}
+        properties: dict[str, str] = {}
+        # A publisher may use the broker's names, but its properties come first.
+        for name, value in reversed(getattr(message.properties, "UserProperty", ())):
+            found = brokers if name in _BROKERS and name not in brokers else properties
+            found.setdefault(_with_marks(name), _with_marks(value))
+        job = Job(
+            message.payload,
+            id=brokers["job-id"],
+            key=brokers.get("key", ""),
+            topic=message.topic,
+            attempt=int(brokers["attempt"]),
+            time=datetime.fromisoformat(brokers["time"]),
+            publisher=brokers.get("publisher", ""),
+            properties=properties,
+        )
+        response_topic = getattr(message.properties, "ResponseTopic", None)
+        return cls(
+            job=job,
+            name=brokers["rotamq-settle"],
+            queue=job.key if is_ordered else job.id,
+            ended=ended,
+            response_topic=response_topic and _with_marks(response_topic),
+            correlation=getattr(message.properties, "CorrelationData", None),
+        )
+
+    def __str__(self) -> str:
+        return f"{printable(self.job.topic)} (job {self.job.id})"
+
+
+def _with_marks(text: str) -> str:
+    """Paho refuses U+FEFF in a property, although MQTT allows it, so the worker has asked for another character."""
+    return text.replace("\ufdd0", "\ufeff")
