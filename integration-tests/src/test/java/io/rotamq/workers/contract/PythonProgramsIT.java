@@ -258,6 +258,28 @@ class PythonProgramsIT {
         assertThat(group.jobs()).contains("\"failing-since\":null");
     }
 
+    @Test
+    void aJobThatIsToldToStopLastsAsLongAsTheWorkThatItGaveToAnExecutor() throws IOException {
+        group.publish("a", "1");
+        Child worker =
+                script(
+                        """
+                        from concurrent.futures import ProcessPoolExecutor
+                        def compute():
+                            while not os.path.exists("released"):
+                                time.sleep(0.02)
+                        executor = ProcessPoolExecutor(1)
+                        rotamq.work(GROUP, lambda job: executor.submit(compute), timeout=1)
+                        """);
+
+        awaitOutput(worker, "runs on and keeps its slot");
+        assertThat(worker.output()).doesNotContain("longer than the timeout");
+        release();
+
+        awaitOutput(worker, "longer than the timeout");
+        group.awaitEmpty();
+    }
+
     /** Without {@code stop}, the worker shares the signals with the server. */
     @ParameterizedTest
     @ValueSource(strings = {", stop=stop", ""})
