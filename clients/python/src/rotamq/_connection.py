@@ -1,7 +1,6 @@
 """One MQTT connection: Paho, driven by the event loop, so that a single thread uses it."""
 
 import asyncio
-import math
 import socket
 import ssl
 import threading
@@ -101,8 +100,8 @@ class Connection:
         self.max_packet_size = 268_435_455
         self.keep_alive = settings.keep_alive
         """Paho ignores the broker's, and sends no pings here."""
-        self.heard = -math.inf
-        """When bytes last came."""
+        self.heard = asyncio.get_running_loop().time()
+        """When bytes last came, or when it was made."""
         self._settings = settings
         self._received = received
         self._ended = ended
@@ -159,6 +158,10 @@ class Connection:
     def check(self) -> None:
         if self.end:
             raise self.end
+
+    def may_arrive_late(self) -> bool:
+        """Whether its CONNECT was sent and not answered."""
+        return self._socket is not None and not self._accepted
 
     def disconnect(self) -> None:
         self._client.disconnect()

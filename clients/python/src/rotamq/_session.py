@@ -12,7 +12,6 @@ from ._text import log, printable
 
 _LOOKUP_TOPIC = "$SYS/group"
 _HANDSHAKE_SECONDS = 20
-_NO_ANSWER = "the broker does not answer"
 _NOT_AUTHORIZED = 0x87
 
 
@@ -23,19 +22,16 @@ class Session:
         self._settings = settings
         self._settlements = settlements
         self._filter = ""
+        # A node that hangs must not use up the lease.
+        lease = settlements.lease
+        self._patience = min(lease.patience, _HANDSHAKE_SECONDS) if lease.is_valid() else _HANDSHAKE_SECONDS
 
     async def run(self, address: Address, is_overdue: Callable[[], bool]) -> None:
         """Returns when the worker has stopped and left; otherwise raises `Lost`. A stop waits until it is overdue."""
-        lease = self._settlements.lease
-        # A node that hangs must not use up the lease.
-        limit = min(lease.patience, _HANDSHAKE_SECONDS) if lease.is_valid() else _HANDSHAKE_SECONDS
         try:
-            async with asyncio.timeout(limit):
-                await self._join(address)
+            await self._join(address)
             await self._work()
             await self._leave(is_overdue)
-        except TimeoutError:
-            raise Lost(_NO_ANSWER) from None
         finally:
             self.connection.close(Lost("stopped"))
 
@@ -44,8 +40,13 @@ class Session:
         return bool(self._filter)
 
     def tick(self) -> None:
-        if self._settlements.lease.is_broker_silent(self.connection.heard):
-            self.connection.close(Lost(_NO_ANSWER))
+        heard = self.connection.heard
+        if self.joined:
+            is_silent = self._settlements.lease.is_broker_silent(heard)
+        else:
+            is_silent = asyncio.get_running_loop().time() - heard > self._patience
+        if is_silent:
+            self.connection.close(Lost("the broker does not answer"))
 
     async def _join(self, address: Address) -> None:
         settings, token = self._settings, self._settlements.lease.token

@@ -34,6 +34,7 @@ class Settlements:
         self._max_error_bytes = 1024
         self._order = "key"
         self._max_attempts = 0
+        self._revoked = False
         self._results_since_heartbeat = 0
         self._awaited = 0
         """No job begins until this heartbeat is answered."""
@@ -51,7 +52,8 @@ class Settlements:
         self._max_error_bytes = max(32, min(1024, connection.max_packet_size - ENVELOPE_BYTES))
         self.lease.keep_alive = connection.keep_alive
         self.results.repeat(connection)
-        self._pause_for_recalls()
+        self._awaited = self.lease.sent + 1  # the results may have jobs to recall
+        self.heartbeat(is_claim=True)
         self._replies.repeat(connection)
 
     def connection_ended(self) -> None:
@@ -61,12 +63,12 @@ class Settlements:
         for delivery in [each for each in self.unsettled.values() if not each.started]:
             self._drop(delivery)
 
-    def heartbeat(self) -> None:
+    def heartbeat(self, is_claim: bool = False) -> None:
         if not self._connection:
             return
         lines = ["leaving"] if self.dispatcher.stopping else []
         for each in self.unsettled.values():
-            if each.started:
+            if each.job.cancelled or (is_claim and each.started):
                 lines.append(f"{'stopping' if each.job.cancelled else 'running'} {each.name}")
         self._results_since_heartbeat = 0
         self._connection.publish(HEARTBEAT_TOPIC, self.lease.heartbeat(lines))
@@ -93,6 +95,9 @@ class Settlements:
     def _answered(self, answer: HeartbeatAnswer) -> None:
         self.lease.update(answer)
         self.describe_group(answer)
+        if answer.all("revoked") and not self._revoked:
+            log.warning("no further jobs: the broker has ended the subscription")
+        self._revoked = bool(answer.all("revoked"))
         if saved := answer.get("saved"):
             self.results.saved(int(saved), set(answer.all("keep")))
         for name in answer.all("stop") + answer.all("recall"):
@@ -156,12 +161,9 @@ class Settlements:
     def _give_back(self, delivery: Delivery, verdict: str, pairs: Pairs = ()) -> None:
         self._report(delivery, verdict, pairs)
         if self._is_pipelined():
-            self._pause_for_recalls()
-
-    def _pause_for_recalls(self) -> None:
-        """The answer to this heartbeat recalls the jobs that must not overtake one that has gone back."""
-        self._awaited = self.lease.sent + 1
-        self.heartbeat()
+            # The answer to this heartbeat recalls the jobs that must not overtake this one.
+            self._awaited = self.lease.sent + 1
+            self.heartbeat()
 
     def _report(self, delivery: Delivery, verdict: str, pairs: Pairs = ()) -> None:
         self.unsettled.pop(delivery.name, None)

@@ -155,7 +155,7 @@ class _Worker:
     async def _stay_connected(self) -> None:
         reported: set[str] = set()
         ever_joined = False
-        failures = 0
+        failures = unanswered = 0
         for address in itertools.cycle(self._settings.brokers):
             if self._is_finished():
                 return
@@ -167,7 +167,9 @@ class _Worker:
                 end = lost
             cause = f"{address}: {printable(str(end))}"
             ever_joined |= session.joined
-            if isinstance(end, TakenOver):
+            # A CONNECT of its own that the worker has given up can still take the session over.
+            unanswered += session.connection.may_arrive_late() - isinstance(end, TakenOver)
+            if unanswered < 0:
                 raise WorkError(f"{cause}; give each worker its own client_id")
             # At the start a refusal is a mistake in the options; later the broker is being changed.
             if isinstance(end, Refused) and not ever_joined:
