@@ -2,6 +2,7 @@ package io.rotamq.api;
 
 import io.netty.util.NetUtil;
 import io.rotamq.api.http.Exchange;
+import io.rotamq.api.http.OverloadException;
 import io.rotamq.formats.text.Tokens;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -10,7 +11,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -20,6 +20,10 @@ import tools.jackson.databind.JsonNode;
  */
 public final class ApiRequest {
     private static final int MAX_BODY = 64 * 1024;
+
+    /** A page has up to 4 MiB of messages, and shows each as text. */
+    private static final int PAYLOAD_PAGE_BYTES = 6 << 20;
+
     private final Exchange http;
     private final Route route;
     private final Map<String, String> variables;
@@ -74,8 +78,7 @@ public final class ApiRequest {
     }
 
     public Optional<String> query(String name) {
-        return Optional.ofNullable(http.target().query().get(name))
-                .map(values -> values.isEmpty() ? "" : values.getFirst());
+        return Optional.ofNullable(http.target().query().get(name)).map(List::getFirst);
     }
 
     /** A query parameter that must not be absent or empty. */
@@ -123,10 +126,6 @@ public final class ApiRequest {
         return http.hasBody();
     }
 
-    public OptionalLong contentLength() {
-        return http.contentLength();
-    }
-
     /** Refuses other media types, which a form on a foreign page could send. */
     public void requireJson() throws ApiException {
         String type = http.requestHeader("Content-Type");
@@ -142,23 +141,46 @@ public final class ApiRequest {
     }
 
     public JsonNode body(long maxBytes) throws ApiException, IOException {
+        return body(maxBytes, "");
+    }
+
+    /**
+     * The same, with a refusal that names a setting.
+     *
+     * @param origin where the limit comes from, for the end of the refusal's text
+     */
+    public JsonNode body(long maxBytes, String origin) throws ApiException, IOException {
         if (body == null) {
             if (hasBody() || !route.isApi()) {
                 requireJson();
             }
-            body = ApiJson.object(hasBody() ? read(maxBytes) : new byte[0]);
+            body = ApiJson.object(hasBody() ? read(maxBytes, origin) : new byte[0]);
         }
         return body;
     }
 
-    private byte[] read(long maxBytes) throws ApiException, IOException {
-        if (contentLength().orElse(0) <= maxBytes) {
-            byte[] bytes = http.readBody((int) maxBytes + 1);
-            if (bytes.length <= maxBytes) {
-                return bytes;
-            }
+    private byte[] read(long maxBytes, String origin) throws ApiException, IOException {
+        byte[] bytes = http.readBody(maxBytes, new ApiJson.BodyCost());
+        if (bytes == null) {
+            throw new ApiException(413, "the body has more than " + maxBytes + " bytes" + origin);
         }
-        throw new ApiException(413, "the body has more than " + maxBytes + " bytes");
+        return bytes;
+    }
+
+    /** Waits for the memory of an answer that may have megabytes of payloads. */
+    public void reserveForPayloads() throws ApiException {
+        try {
+            http.reserveMemory(PAYLOAD_PAGE_BYTES);
+        } catch (OverloadException e) {
+            throw ApiException.unavailable(e.getMessage());
+        }
+    }
+
+    /** Lets go of the body before a long wait, during which the route keeps so many bytes. */
+    public void keepOnly(long bytes) {
+        auditDetail = auditDetail();
+        body = null;
+        http.keepMemory(bytes);
     }
 
     /**

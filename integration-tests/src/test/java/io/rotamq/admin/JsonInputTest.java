@@ -52,7 +52,7 @@ class JsonInputTest {
     @Test
     void inputPastALimitIsRefusedWithThatLimit() {
         assertThat(refusal("9".repeat(500_000))).contains("exceeds the maximum allowed (1000)");
-        assertThat(refusal("[".repeat(1_200))).contains("exceeds the maximum allowed (500)");
+        assertThat(refusal("[".repeat(1_200))).contains("exceeds the maximum allowed (32)");
         assertThat(refusal('"' + "9".repeat(500_000) + '"')).contains("from 0 to 2");
     }
 

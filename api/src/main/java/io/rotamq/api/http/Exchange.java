@@ -1,6 +1,8 @@
 package io.rotamq.api.http;
 
+import io.rotamq.formats.limit.FairLimit;
 import java.io.BufferedOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -21,17 +23,44 @@ import org.jspecify.annotations.Nullable;
 
 /** A request and its response. Reads and writes block. One thread, the request's own. */
 public final class Exchange {
+    /** For a request's thread and its small objects. */
+    private static final int REQUEST_BYTES = 32 << 10;
+
+    private static final int BLOCK_BYTES = 8 << 10;
+
     private final Request request;
     private final Response response;
     private final RequestTarget target;
     private final String method;
     private final EndPoint connection;
     private final long usualIdleMillis;
+    private final Client client;
+    private final WorkBudget work;
+    private WorkBudget.@Nullable Reservation reserved;
     private @Nullable InputStream requestBody;
     private @Nullable StreamedBody streamed;
     private boolean broken;
 
-    Exchange(Request request, Response response, RequestTarget target) {
+    /** Writes the body of a response. */
+    public interface Body {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    /** A response that is ready to be sent. */
+    public interface Prepared {
+        void send() throws IOException;
+    }
+
+    /** Tells from the blocks of a request's body how much memory its handling will take. */
+    public interface Cost {
+        void add(byte[] block, int length);
+
+        long bytes();
+    }
+
+    Exchange(Request request, Response response, RequestTarget target, WorkBudget work) {
+        this.client = BoundedConnections.clientOf(request);
+        this.work = work;
         this.request = request;
         this.response = response;
         this.target = target;
@@ -80,11 +109,74 @@ public final class Exchange {
                 : OptionalLong.empty();
     }
 
-    /** Reads the body, or as much of it as the limit allows. */
-    public byte[] readBody(int maxBytes) throws IOException {
+    /** From now on the connection and its memory count for this caller, not for its address. */
+    public void identify(String caller) {
+        client.identify(caller);
+    }
+
+    /**
+     * Waits until the request may build objects of this size. That replaces what it has reserved
+     * before, and lasts until the response begins.
+     */
+    public void reserveMemory(long bytes) throws OverloadException {
+        releaseMemory();
         try {
-            return requestBody()
-                    .readNBytes((int) Math.min(maxBytes, contentLength().orElse(maxBytes)));
+            reserved = work.reserve(client.caller(), withOverhead(bytes));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        if (reserved == null) {
+            throw new OverloadException("too many requests are being handled: try again");
+        }
+    }
+
+    /** Returns the rest of the reservation, before a long wait. */
+    public void keepMemory(long bytes) {
+        if (reserved != null) {
+            reserved = work.shrink(reserved, withOverhead(bytes));
+        }
+    }
+
+    private long withOverhead(long bytes) {
+        long head = request.getHttpURI().getPathQuery().length();
+        return REQUEST_BYTES + Client.HEAP_PER_HEAD_BYTE * head + bytes;
+    }
+
+    void releaseMemory() {
+        if (reserved != null) {
+            work.release(reserved);
+            reserved = null;
+        }
+    }
+
+    /** Reads the body, and then reserves its cost. Null if it is longer than the limit. */
+    public byte @Nullable [] readBody(long maxBytes, Cost cost) throws IOException {
+        if (contentLength().orElse(0) > maxBytes) {
+            return null;
+        }
+        releaseMemory();
+        try (Buffer body = new Buffer(client)) {
+            byte[] block =
+                    new byte[Math.clamp(contentLength().orElse(BLOCK_BYTES), 1, BLOCK_BYTES)];
+            for (int length = read(block); length > 0; length = read(block)) {
+                if (body.size() + length > maxBytes) {
+                    return null;
+                }
+                cost.add(block, length);
+                body.write(block, 0, length);
+            }
+            reserveMemory(cost.bytes());
+            return body.take();
+        }
+    }
+
+    private int read(byte[] block) throws IOException {
+        try {
+            int length = requestBody().readNBytes(block, 0, block.length);
+            if (length == BLOCK_BYTES) {
+                client.active();
+            }
+            return length;
         } catch (IOException | RuntimeException e) { // Jetty reports a malformed body unchecked
             broken = true;
             throw new IOException("cannot read the request's body", e);
@@ -119,7 +211,43 @@ public final class Exchange {
 
     public void send(String type, byte[] body) throws IOException {
         header("Content-Type", type);
-        write(true, ByteBuffer.wrap(body));
+        FairLimit.Claim unread = client.claimUntilClosed();
+        try {
+            if (body.length > Client.UNCOUNTED_BYTES) {
+                unread.hold(client.caller(), Math.min(body.length, client.buffers().limit()));
+            }
+            write(true, ByteBuffer.wrap(body));
+        } finally {
+            unread.release();
+        }
+    }
+
+    /**
+     * Makes a body whose size the request does not bound, and counts it as it grows. The caller can
+     * then let go of what it was made from, since the client may take long to read it.
+     *
+     * @throws OverloadException if there is no room for it; nothing has been sent
+     */
+    public Prepared prepare(String type, Body body) throws IOException {
+        Buffer buffer = new Buffer(client);
+        try {
+            OutputStream out = new BufferedOutputStream(new Bounded(buffer), BLOCK_BYTES);
+            body.writeTo(out);
+            out.flush();
+        } catch (IOException | RuntimeException e) {
+            buffer.close();
+            throw e;
+        }
+        return () -> send(type, buffer);
+    }
+
+    private void send(String type, Buffer body) throws IOException {
+        try (body) {
+            header("Content-Type", type).header("Content-Length", Long.toString(body.size()));
+            for (byte[] block = body.poll(); block != null; block = body.poll()) {
+                write(body.size() == 0, ByteBuffer.wrap(block));
+            }
+        }
     }
 
     /**
@@ -174,6 +302,10 @@ public final class Exchange {
         if (broken) {
             throw new IOException("the connection is broken");
         }
+        releaseMemory();
+        if (!last) {
+            client.active();
+        }
         broken = true;
         Content.Sink.write(response, last, bytes);
         broken = false;
@@ -181,7 +313,7 @@ public final class Exchange {
 
     private final class StreamedBody extends BufferedOutputStream {
         StreamedBody() {
-            super(new Chunks(), 8192);
+            super(new Chunks(), BLOCK_BYTES);
         }
 
         ByteBuffer unsent() {
@@ -190,6 +322,27 @@ public final class Exchange {
 
         @Override
         public void close() {}
+    }
+
+    /** Refuses a response that the port's buffers could not hold even if it were the only one. */
+    private final class Bounded extends FilterOutputStream {
+        private final Buffer buffer;
+
+        Bounded(Buffer buffer) {
+            super(buffer);
+            this.buffer = buffer;
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            long limit = client.buffers().limit();
+            if (buffer.size() + length > limit) {
+                throw new OverloadException(
+                        "the answer would have more than %d bytes: ask for fewer items, or raise the heap"
+                                .formatted(limit));
+            }
+            buffer.write(bytes, offset, length);
+        }
     }
 
     private final class Chunks extends OutputStream {

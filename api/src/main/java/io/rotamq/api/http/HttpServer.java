@@ -2,7 +2,6 @@ package io.rotamq.api.http;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,6 +15,7 @@ import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.http.HttpURI;
 import org.eclipse.jetty.io.ArrayByteBufferPool;
 import org.eclipse.jetty.server.ConnectionFactory;
+import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.Server;
@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves HTTP on one port. One thread watches all connections, and each request runs on a virtual
- * thread. What is not valid HTTP gets a status without a body. Thread-safe.
+ * Serves HTTP on one port, within its {@link HttpLimits}. One thread accepts, one watches all
+ * connections, and each request runs on a virtual thread. What is not valid HTTP gets a status
+ * without a body. Thread-safe.
  */
 public final class HttpServer {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
@@ -41,6 +42,7 @@ public final class HttpServer {
 
     private final Server jetty;
     private final ServerConnector connector;
+    private final WorkBudget work;
     private final Set<Thread> serving = ConcurrentHashMap.newKeySet();
 
     /** Answers a request, and may block. */
@@ -48,24 +50,34 @@ public final class HttpServer {
         void handle(Exchange exchange) throws IOException;
     }
 
+    /** Learns of each connection that a limit closes. Any thread; must not block. */
+    public interface Evictions {
+        void closed(InetSocketAddress client, String reason);
+    }
+
     /**
      * @param tls makes the engine of each connection; null for plain HTTP
-     * @param idle how long a client may be silent, or leave a response unread
      */
-    public HttpServer(@Nullable Supplier<SSLEngine> tls, Duration idle) {
+    public HttpServer(@Nullable Supplier<SSLEngine> tls, HttpLimits limits, Evictions evictions) {
+        work = new WorkBudget(limits.workBytes(), limits.patience());
         jetty =
                 new Server(
                         threads(),
                         null,
                         new ArrayByteBufferPool(0, -1, -1, POOLED_BUFFERS_PER_SIZE));
-        ConnectionFactory http = new BoundedConnections();
+        ConnectionFactory http = new BoundedConnections(limits, evictions);
+        // Only with an acceptor thread does Jetty pause after a failed accept.
         connector =
                 tls == null
-                        ? new ServerConnector(jetty, 0, 1, http)
-                        : new ServerConnector(jetty, 0, 1, encrypting(tls, http), http);
-        connector.setIdleTimeout(idle.toMillis());
+                        ? new ServerConnector(jetty, 1, 1, http)
+                        : new ServerConnector(jetty, 1, 1, encrypting(tls, http), http);
+        connector.setIdleTimeout(limits.idle().toMillis());
         connector.setAcceptQueueSize(BACKLOG);
         jetty.addConnector(connector);
+        // Eviction keeps the port open. This pauses it if connections come faster than they close.
+        jetty.addBean(
+                new NetworkConnectionLimit(
+                        limits.connections() + HttpLimits.CLOSING_CONNECTIONS, connector));
         jetty.setErrorHandler(
                 (_, response, callback) -> {
                     response.getHeaders().put(HttpHeader.CONNECTION, "close");
@@ -134,23 +146,36 @@ public final class HttpServer {
             exchange.finish();
             done.succeeded();
         } catch (IOException | RuntimeException e) { // the end of the request
-            if (!exchange.isBroken()) {
+            if (!exchange.isBroken() && !(e instanceof OverloadException)) {
                 LOG.error("{} {} failed", exchange.method(), exchange.target().rawPath(), e);
             }
             // Jetty does not log this type. It sends the status, or cuts a response that has begun.
-            done.failed(new HttpException.RuntimeException(exchange.isBroken() ? 400 : 500));
+            done.failed(new HttpException.RuntimeException(status(exchange, e)));
         } finally {
+            exchange.releaseMemory();
             serving.remove(Thread.currentThread());
         }
     }
 
+    private static int status(Exchange exchange, Exception failure) {
+        if (failure instanceof OverloadException) {
+            return HttpStatus.SERVICE_UNAVAILABLE_503;
+        }
+        return exchange.isBroken()
+                ? HttpStatus.BAD_REQUEST_400
+                : HttpStatus.INTERNAL_SERVER_ERROR_500;
+    }
+
     /** Null for a malformed target or an encoded body. */
-    private static @Nullable Exchange accept(Request request, Response response) {
+    private @Nullable Exchange accept(Request request, Response response) {
         HttpURI uri = request.getHttpURI();
         try {
             Exchange exchange =
                     new Exchange(
-                            request, response, RequestTarget.parse(uri.getPath(), uri.getQuery()));
+                            request,
+                            response,
+                            RequestTarget.parse(uri.getPath(), uri.getQuery()),
+                            work);
             return exchange.hasBody() && request.getHeaders().contains(HttpHeader.CONTENT_ENCODING)
                     ? null
                     : exchange;
@@ -161,7 +186,7 @@ public final class HttpServer {
 
     /** Stops listening, gives open requests a moment, and then ends them. */
     public void stop() {
-        connector.setAccepting(false);
+        connector.close();
         long deadline = System.nanoTime() + STOP_GRACE.toNanos();
         try {
             for (Thread request : serving) {
@@ -170,8 +195,7 @@ public final class HttpServer {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        // Without acceptor threads, Jetty leaves open a socket on which it no longer accepts.
-        try (var _ = (ServerSocketChannel) connector.getTransport()) {
+        try {
             jetty.stop();
         } catch (Exception e) { // as Jetty declares it; the rest of the broker must still stop
             LOG.warn("The admin port did not stop cleanly", e);

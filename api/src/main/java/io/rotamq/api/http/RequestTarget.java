@@ -1,13 +1,12 @@
 package io.rotamq.api.http;
 
 import java.net.URI;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.eclipse.jetty.util.UrlEncoded;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,15 +15,17 @@ import org.jspecify.annotations.Nullable;
  * @param rawPath as it was sent
  * @param path without {@code ;parameters}, empty segments and dot segments, and then decoded once.
  *     So {@code %2E} can be a name, and {@code %2F} separates as a slash does.
- * @param query the decoded values of each parameter; one without {@code =} has none
+ * @param query the decoded values of each parameter; empty text for one without {@code =}
  */
 public record RequestTarget(String rawPath, String path, Map<String, List<String>> query) {
     private static final Pattern PLAIN_PATH = Pattern.compile("[\\w/-]*");
     private static final Pattern SEGMENT_PARAMETERS = Pattern.compile(";[^/]*");
     private static final Pattern QUERY = Pattern.compile("[\\w.~!$&'()*+,;=:@/?%-]*");
 
+    private static final int MAX_PARAMETERS = 100;
+
     /**
-     * @throws IllegalArgumentException if a part breaks RFC 3986
+     * @throws IllegalArgumentException if a part breaks RFC 3986, or there are too many parameters
      */
     static RequestTarget parse(String rawPath, @Nullable String rawQuery) {
         return new RequestTarget(
@@ -46,17 +47,18 @@ public record RequestTarget(String rawPath, String path, Map<String, List<String
             throw new IllegalArgumentException("the query has a character that must be escaped");
         }
         Map<String, List<String>> query = new LinkedHashMap<>();
-        for (String parameter : raw.isEmpty() ? new String[0] : raw.split("&", -1)) {
-            String[] parts = parameter.split("=", 2);
-            List<String> values = query.computeIfAbsent(decode(parts[0]), _ -> new ArrayList<>());
-            if (parts.length == 2) {
-                values.add(decode(parts[1]));
-            }
+        if (raw.chars().filter(each -> each == '&').count() >= MAX_PARAMETERS) {
+            throw new IllegalArgumentException("the query has too many parameters");
         }
+        // Bytes that are no UTF-8 become U+FFFD, as in the path.
+        UrlEncoded.decodeUtf8To(
+                raw,
+                0,
+                raw.length(),
+                (name, value) -> query.computeIfAbsent(name, _ -> new ArrayList<>()).add(value),
+                false,
+                true,
+                true);
         return query;
-    }
-
-    private static String decode(String text) {
-        return URLDecoder.decode(text, StandardCharsets.UTF_8);
     }
 }

@@ -5,6 +5,7 @@ import io.rotamq.api.ApiModule;
 import io.rotamq.api.MetricsSource;
 import io.rotamq.api.Route;
 import io.rotamq.api.http.Exchange;
+import io.rotamq.api.http.HttpLimits;
 import io.rotamq.api.http.HttpServer;
 import io.rotamq.commands.connection.OwnerProof;
 import io.rotamq.config.settings.AdminAccess;
@@ -24,10 +25,10 @@ import io.rotamq.server.status.Membership;
 import io.rotamq.server.status.Phase;
 import io.rotamq.server.stream.StreamRoutes;
 import io.rotamq.server.stream.StreamService;
+import io.rotamq.server.tuning.FileDescriptors;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,8 +37,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The admin port's HTTP server. It serves requests on virtual threads, off the publish path. */
 public final class AdminServer {
-    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
-
     private final HttpServer server;
     private final InetSocketAddress bound;
     private final @Nullable AdminTls tls;
@@ -61,7 +60,12 @@ public final class AdminServer {
     private AdminServer(Listener listener, AdminAccess settings) throws IOException {
         this.tls = settings.tls() == null ? null : new AdminTls(settings.tls());
         this.access = new AccessPolicy(tls != null, settings.tokensFile());
-        this.server = new HttpServer(tls == null ? null : tls::newEngine, IDLE_TIMEOUT);
+        HttpLimits limits =
+                HttpLimits.of(
+                        Runtime.getRuntime().maxMemory(),
+                        FileDescriptors.ofProcess().adminConnections());
+        this.server =
+                new HttpServer(tls == null ? null : tls::newEngine, limits, this::logEviction);
         InetSocketAddress address = new InetSocketAddress(listener.host(), listener.port());
         if (address.isUnresolved()) {
             throw new UnknownHostException(cannotListen(listener, "unknown host"));
@@ -188,6 +192,18 @@ public final class AdminServer {
                     LogSubject.of("address", http.remoteAddress().getHostString()),
                     1,
                     http.method() + " " + http.target().rawPath() + ": " + Exchange.title(status));
+        }
+    }
+
+    private void logEviction(InetSocketAddress client, String reason) {
+        Serving now = serving;
+        if (now != null) {
+            now.events()
+                    .report(
+                            new EventType("admin_request_refused", reason, true),
+                            LogSubject.of("address", client.getHostString()),
+                            1,
+                            "a limit of the admin port has closed the connection");
         }
     }
 

@@ -1,14 +1,17 @@
 package io.rotamq.server.admin;
 
 import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiJson;
 import io.rotamq.api.ApiModule;
 import io.rotamq.api.ApiRequest;
+import io.rotamq.api.Caller;
 import io.rotamq.api.Content;
 import io.rotamq.api.Responder;
 import io.rotamq.api.Responses;
 import io.rotamq.api.Role;
 import io.rotamq.api.Route;
 import io.rotamq.api.http.Exchange;
+import io.rotamq.api.http.OverloadException;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.formats.text.Tokens;
 import io.rotamq.server.api.access.AccessPolicy;
@@ -22,13 +25,23 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.databind.ObjectWriter;
 
 /**
- * The route table. Every request passes through it: match, authorize, validate, handle, audit. Any
- * thread.
+ * The route table. Every request passes through it: match, authorize, validate, reserve memory,
+ * handle, audit. Any thread.
  */
 final class Router {
     private static final Logger LOG = LoggerFactory.getLogger(Router.class);
+
+    /** For a page of a thousand items, or one message. Routes that need more say so. */
+    private static final int ANSWER_BYTES = 512 << 10;
+
+    private static final ObjectWriter JSON =
+            ApiJson.MAPPER.writer().without(StreamWriteFeature.AUTO_CLOSE_TARGET);
+
     private final List<Route> routes = new ArrayList<>();
     private final Map<String, PathPattern> patterns = new LinkedHashMap<>();
     private final OpenApiDocument document;
@@ -51,16 +64,34 @@ final class Router {
         http.header("Cache-Control", "no-store").header("X-Content-Type-Options", "nosniff");
         Responder responder;
         try {
-            Object result = dispatch(http);
-            responder = result instanceof Responder own ? own : Responses.json(result);
+            responder = responder(dispatch(http), http);
         } catch (ApiException e) {
             refuse(http, e);
+            return;
+        } catch (OverloadException e) {
+            refuse(http.header("Retry-After", "1"), ApiException.unavailable(e.getMessage()));
             return;
         }
         try {
             responder.respond(http);
         } catch (ApiException e) { // too late for a refusal, as a part may have been sent
             throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private static Responder responder(Object result, Exchange http) throws IOException {
+        if (result instanceof Responder own) {
+            return own;
+        }
+        try {
+            Exchange.Prepared json =
+                    http.prepare("application/json", out -> JSON.writeValue(out, result));
+            return _ -> json.send();
+        } catch (JacksonException e) {
+            if (e.getCause() instanceof OverloadException overload) {
+                throw overload;
+            }
+            throw e;
         }
     }
 
@@ -89,10 +120,21 @@ final class Router {
                                 variables,
                                 () -> access.get().authorize(route, source(http)));
                 checkQuery(route, http.target().query());
+                reserveMemory(route, request.caller(), http);
                 return run(route, request, http);
             }
         }
         throw ApiException.notFound("there is no such route; see " + Route.API + "/openapi.json");
+    }
+
+    /** Probes and the dashboard's files wait for nothing. */
+    private static void reserveMemory(Route route, Caller caller, Exchange http)
+            throws OverloadException {
+        if (route.role() != null) {
+            http.identify(caller.name());
+            boolean lists = route.isApi() || route.path().equals("/metrics");
+            http.reserveMemory(lists && route.method().equals("GET") ? ANSWER_BYTES : 0);
+        }
     }
 
     private Route select(String path, Exchange http) throws ApiException {

@@ -1,6 +1,7 @@
 package io.rotamq.server.tuning;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.rotamq.formats.limit.UnknownPeers;
 import io.rotamq.storage.StorageSettings;
 import java.lang.management.ManagementFactory;
 
@@ -15,14 +16,20 @@ public record FileDescriptors(long limit, long open) {
     /** A limit that allows fewer deserves a warning. */
     public static final int FEW_CONNECTIONS = 10_000;
 
-    /** For listeners, admin requests, etcd, reloads and the files that the store is writing. */
-    private static final int SPARE = 96;
+    /**
+     * For listeners, connections that are closing, etcd, reloads and the files that the store is
+     * writing.
+     */
+    private static final int SPARE = 128;
 
-    /** Two connections for each of at most 64 peers. */
-    private static final int LINKS = 128;
+    /** Two connections for each of at most 64 peers, and those of strangers. */
+    private static final int LINKS = 128 + UnknownPeers.DESCRIPTORS;
 
     /** Logs, locks and connections of about nine replicas; their table files equal one store's. */
-    private static final int REPLICAS = 160;
+    private static final int REPLICAS = 160 + UnknownPeers.DESCRIPTORS;
+
+    private static final int MIN_ADMIN_CONNECTIONS = 16;
+    private static final int MAX_ADMIN_CONNECTIONS = 4_096;
 
     /** RocksDB's own minimum. */
     private static final int MIN_STORE_FILES = 20;
@@ -40,9 +47,19 @@ public record FileDescriptors(long limit, long open) {
         return Math.clamp(limit / 8, MIN_STORE_FILES, StorageSettings.OPEN_FILES);
     }
 
-    /** What remains for client connections; at least 1. */
+    /** Connections that the admin port may keep open. */
+    public int adminConnections() {
+        return Math.clamp(limit / 16, MIN_ADMIN_CONNECTIONS, MAX_ADMIN_CONNECTIONS);
+    }
+
+    /** What remains for MQTT connections; at least 1. */
     public int connections(boolean stored, boolean clustered) {
-        long reserved = open + SPARE + (stored ? storeFiles() : 0) + (clustered ? LINKS : 0);
+        long reserved =
+                open
+                        + SPARE
+                        + adminConnections()
+                        + (stored ? storeFiles() : 0)
+                        + (clustered ? LINKS : 0);
         if (stored && clustered) {
             reserved += storeFiles() + REPLICAS;
         }

@@ -167,7 +167,8 @@ class HttpProtocolTest {
         assertThat(answer.body()).isEqualTo("/".repeat(name.length() / 3));
         assertRefusedAndClosed(414, "GET /query?q=" + "a".repeat(MAX_LINE));
         assertRefusedAndClosed(400, "GET /query", "Cookie: " + "c".repeat(17_000));
-        assertRefusedAndClosed(400, "GET /query", "a: b\r\n".repeat(6_000).strip());
+        assertRefusedAndClosed(400, "GET /query", "a: b\r\n".repeat(101).strip());
+        assertRefusedAndClosed(400, "GET /query?" + "a&".repeat(100));
     }
 
     @Test

@@ -1,8 +1,10 @@
 package io.rotamq.server.admin;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.api.http.Exchange;
+import io.rotamq.api.http.HttpLimits;
 import io.rotamq.api.http.HttpServer;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -25,7 +27,8 @@ class SilentClientsTest {
     private static final int BLOCKS = 512;
     private static final int BLOCK_BYTES = 64 * 1024;
 
-    private final HttpServer server = new HttpServer(null, IDLE);
+    private final HttpServer server =
+            new HttpServer(null, new HttpLimits(100, 1 << 20, 1 << 20, IDLE, IDLE), (_, _) -> {});
     private final CompletableFuture<Boolean> downloaded = new CompletableFuture<>();
 
     @BeforeEach
@@ -56,7 +59,7 @@ class SilentClientsTest {
             if (path.equals("/slow")) {
                 outlastTheTimeout();
             }
-            exchange.send("text/plain", exchange.readBody(100));
+            exchange.send("text/plain", requireNonNull(exchange.readBody(100, new FixedCost(0))));
         }
     }
 

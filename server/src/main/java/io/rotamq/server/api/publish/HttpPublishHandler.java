@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -26,30 +25,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code POST /publish}: publishes one message, and answers when a client would have got its
- * PUBACK. A request reserves memory from a shared budget before its body is read.
+ * PUBACK.
  */
 public final class HttpPublishHandler implements Route.Handler {
     /** Room for the JSON keys and for the encoding overhead of small messages. */
     private static final int ENVELOPE_BYTES = 64 * 1024;
 
-    /** The bytes of memory that one permit stands for. */
-    private static final int PERMIT_BYTES = 64 * 1024;
-
-    private static final long MEMORY_BUDGET = 64L << 20;
     private static final long TIMEOUT_SECONDS = 60;
 
     private final HttpPublisher publisher;
     private final Supplier<Phase> phase;
     private final long maxBodySize;
-    private final Semaphore permits;
 
     public HttpPublishHandler(HttpPublisher publisher, Supplier<Phase> phase) {
         this.publisher = publisher;
         this.phase = phase;
         // As base64 a message is a third larger; text with many escapes may be too large.
         this.maxBodySize = ENVELOPE_BYTES + 2 * publisher.limits().maxPacketSize();
-        this.permits =
-                new Semaphore((int) (Math.max(MEMORY_BUDGET, 2 * maxBodySize) / PERMIT_BYTES));
     }
 
     /** The result of a publish. */
@@ -66,41 +58,27 @@ public final class HttpPublishHandler implements Route.Handler {
     public Object handle(ApiRequest request) throws ApiException, IOException {
         request.requireJson();
         request.auditAs("");
-        long contentLength = request.contentLength().orElse(maxBodySize);
-        if (contentLength > maxBodySize) {
-            throw new ApiException(413, tooLarge());
+        Publish publish = read(request);
+        request.keepOnly(
+                (long) publish.topic().length()
+                        + publish.payload().length
+                        + publish.properties().length);
+        request.auditAs((publish.retain() ? "retained, topic " : "topic ") + publish.topic());
+        authorize(request.caller(), publish.topic());
+        PendingPublish pending = new PendingPublish();
+        if (phase.get() == Phase.READY) {
+            publisher.submit(publish, pending);
+        } else {
+            pending.refused("the broker does not run");
         }
-        // The body, its text, and the payload.
-        int wanted = (int) (2 * contentLength / PERMIT_BYTES) + 1;
-        if (!permits.tryAcquire(wanted)) {
-            String reason = "too many messages are published at a time: try again";
-            throw ApiException.unavailable(reason);
-        }
-        try {
-            return publish(request);
-        } finally {
-            permits.release(wanted);
-        }
+        return pending.await();
     }
 
-    private String tooLarge() {
-        return "the body has more than "
-                + maxBodySize
-                + " bytes, which follows from limits.max-packet-size";
-    }
-
-    private Object publish(ApiRequest request) throws ApiException, IOException {
+    private Publish read(ApiRequest request) throws ApiException, IOException {
         try {
-            Publish publish = PublishRequest.read(request.body(maxBodySize), publisher.limits());
-            request.auditAs((publish.retain() ? "retained, topic " : "topic ") + publish.topic());
-            authorize(request.caller(), publish.topic());
-            PendingPublish pending = new PendingPublish();
-            if (phase.get() == Phase.READY) {
-                publisher.submit(publish, pending);
-            } else {
-                pending.refused("the broker does not run");
-            }
-            return pending.await();
+            return PublishRequest.read(
+                    request.body(maxBodySize, ", which follows from limits.max-packet-size"),
+                    publisher.limits());
         } catch (PublishRequest.TooLarge e) {
             throw new ApiException(413, String.valueOf(e.getMessage()));
         }

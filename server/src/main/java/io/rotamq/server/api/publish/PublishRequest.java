@@ -5,6 +5,7 @@ import static io.rotamq.server.api.publish.JsonObject.bad;
 import io.rotamq.api.ApiException;
 import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.codec.ForwardedProperties;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.mqtt.topic.Utf8;
@@ -216,6 +217,10 @@ final class PublishRequest {
             throws ApiException {
         String key = "properties.user-properties";
         String allowed = "a list of pairs: [[\"name\", \"value\"]], or an object";
+        if (pairs.size() > UserProperties.MAX) {
+            throw new ApiException(
+                    413, key + ": there are " + pairs.size() + "; allowed: " + UserProperties.MAX);
+        }
         if (pairs.isMissingNode() || pairs.isObject()) {
             for (Map.Entry<String, JsonNode> pair : pairs.properties()) {
                 into.user(text(key, StringNode.valueOf(pair.getKey())), text(key, pair.getValue()));
