@@ -7,6 +7,7 @@ import io.netty.channel.EventLoop;
 import io.rotamq.cluster.wire.Hello;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link;
+import io.rotamq.formats.limit.UnknownPeers;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -43,6 +44,7 @@ public final class GrpcLink implements Link, AutoCloseable {
     /** Streams from nodes that are not known yet. Each entry is confined to its node's thread. */
     private final Map<String, Waiting> waiting = new ConcurrentHashMap<>();
 
+    private final UnknownPeers unknown = new UnknownPeers();
     private final LongAdder refused = new LongAdder();
     private volatile @Nullable Listener listener;
     private boolean closed;
@@ -54,7 +56,7 @@ public final class GrpcLink implements Link, AutoCloseable {
         this.transport = new LinkTransport(settings);
         StreamAcceptor acceptor = new StreamAcceptor();
         try {
-            this.server = transport.listen(acceptor::begin);
+            this.server = transport.listen(acceptor::begin, unknown);
         } catch (IOException | RuntimeException e) {
             transport.stop();
             throw e;
@@ -122,8 +124,13 @@ public final class GrpcLink implements Link, AutoCloseable {
         Waiting pending = waiting.get(peer.node());
         if (pending != null && peer.isProcess(pending.incarnation)) {
             waiting.remove(peer.node());
-            peer.accept(pending.stream);
+            accept(peer, pending.stream);
         }
+    }
+
+    private void accept(PeerConnection peer, IncomingStream stream) {
+        unknown.recognize(stream.remoteAddress());
+        peer.accept(stream);
     }
 
     @Override
@@ -206,6 +213,7 @@ public final class GrpcLink implements Link, AutoCloseable {
     private final class StreamAcceptor implements IncomingStream.Acceptor {
         ServerCall.Listener<byte[]> begin(ServerCall<byte[], byte[]> call, Metadata headers) {
             IncomingStream stream = new IncomingStream(call, this, settings.timing());
+            unknown.called(stream.remoteAddress());
             InboundActivity.onBytes(stream::bytesArrived);
             return stream;
         }
@@ -226,7 +234,7 @@ public final class GrpcLink implements Link, AutoCloseable {
             String node = hello.node();
             PeerConnection peer = peers.get(node);
             if (peer != null && peer.isProcess(hello.incarnation())) {
-                peer.accept(stream);
+                accept(peer, stream);
                 return;
             }
             if (waiting.size() >= WAITING_LIMIT) {

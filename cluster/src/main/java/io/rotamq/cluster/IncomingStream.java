@@ -1,5 +1,6 @@
 package io.rotamq.cluster;
 
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -12,6 +13,7 @@ import io.rotamq.cluster.wire.Hello;
 import io.rotamq.cluster.wire.StringCache;
 import io.rotamq.cluster.wire.WireReader;
 import io.rotamq.core.link.Frame;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -162,6 +164,10 @@ final class IncomingStream extends ServerCall.Listener<byte[]> {
     /** Milliseconds since anything was received; any thread. */
     long silence() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastReceived);
+    }
+
+    @Nullable SocketAddress remoteAddress() {
+        return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
     }
 
     boolean isEnded() {

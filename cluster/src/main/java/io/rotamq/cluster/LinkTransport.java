@@ -1,5 +1,7 @@
 package io.rotamq.cluster;
 
+import io.grpc.Codec;
+import io.grpc.DecompressorRegistry;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.ServerCallHandler;
@@ -9,6 +11,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
@@ -18,6 +21,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.rotamq.cluster.tls.ReloadingSslContext;
 import io.rotamq.cluster.wire.Hello;
+import io.rotamq.formats.limit.UnknownPeers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -94,19 +98,21 @@ final class LinkTransport {
         return assigned.getOrDefault(node, loops.get(Math.floorMod(node.hashCode(), loops.size())));
     }
 
-    Server listen(ServerCallHandler<byte[], byte[]> handler) throws IOException {
+    Server listen(ServerCallHandler<byte[], byte[]> handler, UnknownPeers unknown)
+            throws IOException {
         NettyServerBuilder builder =
                 NettyServerBuilder.forAddress(
                                 new InetSocketAddress(settings.host(), settings.port()))
                         .bossEventLoopGroup(group)
                         .workerEventLoopGroup(group)
-                        .channelType(
-                                epoll
-                                        ? EpollServerSocketChannel.class
-                                        : NioServerSocketChannel.class)
+                        .channelFactory(() -> listeningSocket(unknown))
                         .withChildOption(ChannelOption.TCP_NODELAY, true)
                         .directExecutor()
                         .maxInboundMessageSize(LARGEST_BATCH)
+                        // Nodes compress nothing, and a few bytes could unpack to such a batch.
+                        .decompressorRegistry(
+                                DecompressorRegistry.emptyInstance()
+                                        .with(Codec.Identity.NONE, false))
                         .permitKeepAliveTime(KEEPALIVE_SECONDS / 2, TimeUnit.SECONDS)
                         .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                         .keepAliveTimeout(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
@@ -116,6 +122,13 @@ final class LinkTransport {
             builder.sslContext(serverTls);
         }
         return builder.build().start();
+    }
+
+    private ServerChannel listeningSocket(UnknownPeers unknown) {
+        ServerChannel socket =
+                epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+        socket.pipeline().addFirst(new UnknownPeerLimiter(unknown));
+        return socket;
     }
 
     /** Each stream gets a new connection, so that a broken one cannot affect its successor. */

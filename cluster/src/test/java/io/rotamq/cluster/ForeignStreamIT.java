@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -17,8 +18,13 @@ import io.rotamq.cluster.wire.WireWriter;
 import io.rotamq.core.cluster.Frames;
 import io.rotamq.core.cluster.RecordingListener;
 import io.rotamq.core.link.Frame;
+import io.rotamq.formats.limit.UnknownPeers;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -137,6 +143,41 @@ class ForeignStreamIT {
             assertThat(new RawStream().send(noise).end().getCode()).isEqualTo(Status.Code.ABORTED);
         }
         assertThat(node.refused()).isEqualTo(203);
+    }
+
+    @Test
+    void cutsOffWhoSendsMegabytesBeforeItsGreeting() {
+        Status end = new RawStream().send(new byte[20 << 20]).end();
+
+        assertThat(end.getCode()).isIn(Status.Code.UNAVAILABLE, Status.Code.UNKNOWN);
+        assertThat(node.refused()).as("messages that were read whole").isZero();
+    }
+
+    @Test
+    void idleConnectionsDisplaceEachOtherAndNoPeer() throws Exception {
+        List<Socket> strangers = new ArrayList<>();
+        try {
+            new RawStream().greet();
+            for (int i = 0; i < 3 * UnknownPeers.DESCRIPTORS; i++) {
+                Socket stranger = new Socket(InetAddress.getLoopbackAddress(), node.port());
+                strangers.add(stranger);
+                stranger.setSoTimeout(10_000);
+                stranger.getInputStream().read(); // accepted
+            }
+            for (Socket stranger : strangers.subList(0, UnknownPeers.DESCRIPTORS)) {
+                stranger.getInputStream().readAllBytes();
+            }
+            assertThat(channel.getState(false)).isEqualTo(ConnectivityState.READY);
+
+            channel.shutdownNow();
+            channel = transport.connect("127.0.0.1", node.port(), transport.loop("b"));
+            new RawStream().greet().send(frame(Frames.numbered("1")));
+            await().until(() -> ear.hasText("1"));
+        } finally {
+            for (Socket stranger : strangers) {
+                stranger.close();
+            }
+        }
     }
 
     @Test

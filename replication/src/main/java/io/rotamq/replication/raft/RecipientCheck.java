@@ -1,5 +1,7 @@
 package io.rotamq.replication.raft;
 
+import io.rotamq.formats.limit.UnknownPeers;
+import java.net.SocketAddress;
 import java.util.UUID;
 import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -9,6 +11,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
@@ -22,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * its old address would answer for its former self. Ratis' client and admin services are refused.
  */
 final class RecipientCheck implements ServerInterceptor {
+    private final UnknownPeers unknown = new UnknownPeers();
     private final ByteString self;
     private final Function<UUID, @Nullable Replica> serving;
 
@@ -31,19 +35,32 @@ final class RecipientCheck implements ServerInterceptor {
         this.self = ByteString.copyFromUtf8(self);
     }
 
+    /** The connections that have sent no message for this peer yet. */
+    UnknownPeers unknownPeers() {
+        return unknown;
+    }
+
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        SocketAddress remote = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        unknown.called(remote);
         return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(
                 next.startCall(call, headers)) {
             private boolean refused;
+            private boolean recognized;
 
             @Override
             public void onMessage(Q message) {
                 if (refused) {
                     return;
                 }
-                Replica recipient = recipient(header(message));
+                RaftRpcRequestProto header = header(message);
+                if (!recognized && header.getReplyId().equals(self)) {
+                    recognized = true;
+                    unknown.recognize(remote);
+                }
+                Replica recipient = recipient(header);
                 if (recipient == null) {
                     refused = true;
                     call.close(
