@@ -18,7 +18,9 @@ import org.slf4j.LoggerFactory;
  * stalls no event loop. That thread also ends the rate limits' intervals, which bounds its queue.
  */
 public final class RateLimitedEventLog implements EventLog, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger("io.rotamq.events");
+    static final String LOGGER = "io.rotamq.events";
+
+    private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
     private static final long INTERVAL_SECONDS = 10;
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
