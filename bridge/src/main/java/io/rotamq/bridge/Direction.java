@@ -15,6 +15,7 @@ import io.rotamq.core.retry.FailureReason;
 import io.rotamq.core.trace.TraceEvent;
 import io.rotamq.core.trace.Tracer;
 import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.List;
 import java.util.Objects;
@@ -86,7 +87,14 @@ final class Direction implements Relay.Outcomes {
             return;
         }
         if (!outbound && size(original) > context.maxPacketBytes()) {
-            tooLarge(original, acknowledge);
+            tooLarge(
+                    original, size(original) + " bytes exceed limits.max-packet-size", acknowledge);
+            return;
+        }
+        int properties = outbound ? 0 : UserProperties.decode(original.properties()).size();
+        if (properties > UserProperties.MAX) {
+            String problem = properties + " user properties exceed " + UserProperties.MAX;
+            tooLarge(original, problem, acknowledge);
             return;
         }
         Hops hops = Hops.of(original.properties());
@@ -117,13 +125,12 @@ final class Direction implements Relay.Outcomes {
                 + message.payload().length;
     }
 
-    private void tooLarge(Publish original, Runnable acknowledge) {
+    private void tooLarge(Publish original, String problem, Runnable acknowledge) {
         if (original.qos() == 0) {
             drop(DropReason.TOO_LARGE, original, false);
         } else {
             relay.reject(
-                    new Transfer(original, original, context.now(), acknowledge),
-                    "its " + size(original) + " bytes exceed limits.max-packet-size");
+                    new Transfer(original, original, context.now(), acknowledge), "its " + problem);
         }
     }
 

@@ -12,7 +12,9 @@ import io.rotamq.testkit.SubscribePacket;
 import io.rotamq.testkit.Type;
 import io.rotamq.testkit.WillMessage;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -99,6 +101,30 @@ class AuthorizationHookIT {
 
         assertThat(reader.receive(300)).extracting(Received::text).isEqualTo(numbers);
         assertThat(service.requests).hasSize(5);
+    }
+
+    @Test
+    void largePublishesThatAwaitTheServiceCannotFillTheMemory() throws Exception {
+        configure("security.http.timeout: 1m");
+        RawClient small = client("small");
+        CompletableFuture<Response> answer = new CompletableFuture<>();
+        service.answer(_ -> answer.join());
+        PublishPacket large = PublishPacket.of("large", "x".repeat(1_000_000)).qos(1, 1);
+        List<RawClient> senders = new ArrayList<>();
+        try {
+            while (!broker.run("clients refusals").out().contains("await their authorization")) {
+                assertThat(senders).hasSizeLessThan(200);
+                for (int i = 0; i < 20; i++) {
+                    senders.add(client("sender-" + senders.size()).send(large));
+                }
+            }
+            small.send(PublishPacket.of("small", "").qos(1, 1));
+        } finally {
+            answer.complete(Response.result("allow"));
+        }
+
+        assertThat(small.read().code()).isLessThan(0x80);
+        assertThat(senders.stream().map(sender -> sender.read().code())).containsOnly(0x10, 0x97);
     }
 
     @Test

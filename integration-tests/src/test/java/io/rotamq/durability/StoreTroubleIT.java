@@ -69,8 +69,8 @@ class StoreTroubleIT {
             for (int i = 0; i < 1_000; i++) {
                 crowd.add(new Socket(InetAddress.getLoopbackAddress(), broker.port()));
             }
-            crowd.getLast().setSoTimeout(30_000);
-            assertThat(crowd.getLast().getInputStream().read()).isEqualTo(-1);
+            crowd.getFirst().setSoTimeout(30_000);
+            assertThat(crowd.getFirst().getInputStream().read()).isEqualTo(-1);
             // Several write buffers, each of which needs a new log file and a table file.
             for (int i = 0; i < 17; i++) {
                 assertThat(publisher.publish("jobs", "x".repeat(500_000), 1).code()).isZero();

@@ -65,10 +65,13 @@ final class MessageProperties {
         frame.reset(properties);
         long seen = 0;
         int dropped = 0;
+        int users = 0;
         while (frame.hasMore()) {
             int from = frame.position();
             int id = frame.unsignedByte();
-            if (id != Property.USER_PROPERTY) {
+            if (id == Property.USER_PROPERTY) {
+                PropertyReader.checkUserProperties(++users);
+            } else {
                 seen = seen(id, allowed, seen);
             }
             if (readValue(id)) {

@@ -1,6 +1,8 @@
 package io.rotamq.mqtt.codec;
 
 import io.rotamq.mqtt.MqttException;
+import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.UserProperty;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +61,15 @@ final class PropertyReader {
             userProperties = new ArrayList<>();
         }
         userProperties.add(frame.userProperty());
+        checkUserProperties(userProperties.size());
+    }
+
+    static void checkUserProperties(int count) throws MqttException {
+        if (count > UserProperties.MAX) {
+            throw new MqttException(
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "the packet has more than " + UserProperties.MAX + " user properties");
+        }
     }
 
     /** What has been seen including this one, which must be allowed and new. */

@@ -9,20 +9,31 @@ import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.Operation;
+import io.rotamq.formats.limit.FairLimit;
+import io.rotamq.server.admission.PendingLogin;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Enforces the connection limit by closing further connections as soon as they are accepted. All
- * listeners share one instance. Thread-safe.
+ * Enforces the connection limit, and that on the memory of connections that have not logged in. A
+ * new connection displaces one of those, so that strangers cannot lock the devices out. If there is
+ * none, it is closed as soon as it is accepted. All listeners share one instance. Thread-safe.
  */
 @Sharable
 final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
     private static final EventType REFUSED =
             new EventType("connect_refused", "too_many_connections", true);
 
+    /** Accepting pauses while so many displaced connections still have their descriptors. */
+    private static final int MAX_CLOSING = 16;
+
+    private final FairLimit pendingLogins;
+    private final Queue<Channel> paused = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger closing = new AtomicInteger();
     private final ShardLoop loop;
     private final String explanation;
     private final int limit;
@@ -31,6 +42,7 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
     private final ChannelFutureListener onClose = closed -> onClose();
 
     ConnectionLimiter(TransportLimits limits, TransportCounters counters, ShardLoop loop) {
+        this.pendingLogins = new FairLimit(Runtime.getRuntime().maxMemory() / 4);
         this.limit = limits.maxConnections();
         this.loop = loop;
         this.explanation =
@@ -42,21 +54,55 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         Channel connection = (Channel) message;
-        if (open.incrementAndGet() > limit) {
+        if (open.incrementAndGet() - closing.get() > limit && !pendingLogins.evictOne()) {
             open.decrementAndGet();
-            counters.refused.increment();
-            Identity peer = peer(connection);
-            loop.submit(
-                    () ->
-                            loop.shard()
-                                    .meter()
-                                    .reject(Operation.CONNECT, REFUSED, peer, explanation));
+            report(connection);
             connection.unsafe().closeForcibly();
             return;
         }
         counters.accepted.increment();
         connection.closeFuture().addListener(onClose);
+        FairLimit.Claim claim = pendingLogins.claim(() -> displace(connection));
+        connection
+                .pipeline()
+                .addFirst(
+                        new PendingLogin(
+                                claim, () -> ProxyHeaderDecoder.clientAddress(connection)));
         context.fireChannelRead(message);
+        if (closing.get() >= MAX_CLOSING) {
+            context.channel().config().setAutoRead(false);
+            paused.add(context.channel());
+            resumeIfRoom(); // they may all have closed meanwhile
+        }
+    }
+
+    private void displace(Channel connection) {
+        closing.incrementAndGet();
+        report(connection);
+        // Below TLS and WebSocket, which would wait for the peer.
+        connection
+                .eventLoop()
+                .execute(
+                        () -> {
+                            connection.unsafe().close(connection.voidPromise());
+                            closing.decrementAndGet();
+                            resumeIfRoom();
+                        });
+    }
+
+    private void resumeIfRoom() {
+        if (closing.get() < MAX_CLOSING) {
+            for (Channel listening = paused.poll(); listening != null; listening = paused.poll()) {
+                listening.config().setAutoRead(true);
+            }
+        }
+    }
+
+    private void report(Channel connection) {
+        counters.refused.increment();
+        Identity peer = peer(connection);
+        loop.submit(
+                () -> loop.shard().meter().reject(Operation.CONNECT, REFUSED, peer, explanation));
     }
 
     private static Identity peer(Channel connection) {

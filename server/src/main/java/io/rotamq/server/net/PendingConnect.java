@@ -6,6 +6,7 @@ import io.rotamq.core.port.Authenticator;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.server.admission.Admission;
+import io.rotamq.server.admission.PendingLogin;
 import io.rotamq.server.admission.Priority;
 import io.rotamq.server.admission.SlowCheck;
 import io.rotamq.server.admission.Stage;
@@ -56,6 +57,7 @@ final class PendingConnect implements Ticket.Holder {
     /** True if the core may have the CONNECT now; otherwise the handler is told later. */
     boolean begin() {
         handler.client().awaitLogin(connect);
+        PendingLogin.received(channel, connect);
         SlowCheck check = loops.precheck().slowCheck(connect, handler.connection()::info);
         slowCheck = check;
         if (check != null) {
@@ -178,6 +180,7 @@ final class PendingConnect implements Ticket.Holder {
         ended = true;
         if (code == ReasonCode.SUCCESS) {
             loops.admission().connected(handler.ticket);
+            PendingLogin.succeeded(channel);
         }
         if (slowCheck != null && code != ReasonCode.SERVER_BUSY) {
             boolean rejected =

@@ -16,15 +16,18 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpHeadersFactory;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.ssl.SslHandler;
 import io.rotamq.core.port.EventType;
 import io.rotamq.formats.text.Tokens;
@@ -32,6 +35,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +57,7 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
     private static final int KEY_BYTES = 16;
     private static final int LONGEST_LINE = 4 * 1024;
     private static final int LONGEST_HEADERS = 16 * 1024;
+    private static final int MAX_HEADERS = 100;
     private static final int LONGEST_BODY = 1024;
 
     private final String path;
@@ -73,9 +78,25 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
                 new HttpServerCodec(
                         new HttpDecoderConfig()
                                 .setMaxInitialLineLength(LONGEST_LINE)
-                                .setMaxHeaderSize(LONGEST_HEADERS)),
+                                .setMaxHeaderSize(LONGEST_HEADERS)
+                                .setHeadersFactory(fewHeaders())
+                                .setTrailersFactory(fewHeaders())),
                 new HttpObjectAggregator(LONGEST_BODY, true),
                 new WebSocketUpgrade(settings, counters));
+    }
+
+    /** Netty limits only their bytes, and a short header takes many times its size. */
+    private static HttpHeadersFactory fewHeaders() {
+        DefaultHttpHeadersFactory usual = DefaultHttpHeadersFactory.headersFactory();
+        AtomicInteger count = new AtomicInteger();
+        return usual.withNameValidator(
+                name -> {
+                    usual.getNameValidator().validateName(name);
+                    // Only once: the aggregator adds a header to the failed request.
+                    if (count.incrementAndGet() == MAX_HEADERS + 1) {
+                        throw new TooLongHttpHeaderException("too many headers");
+                    }
+                });
     }
 
     @Override

@@ -15,6 +15,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Strangers cost little and not for long. */
 class BoundsTest {
@@ -89,6 +91,36 @@ class BoundsTest {
             second.ping();
             third.ping();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mqtt", "websocket"})
+    void connectionsThatHaveNotLoggedInMakeRoomForADevice(String listener) throws Exception {
+        try (Rig small = Rig.start(Transport.best(), 20, null)) {
+            RawClient connected = small.client();
+            List<RawClient> strangers = new ArrayList<>();
+            for (int i = 0; i < 200; i++) {
+                strangers.add(small.closing(RawClient.connect(small.port(listener))));
+            }
+            await().until(() -> small.counters().refused() == 200 - 19);
+
+            small.client().ping();
+
+            connected.ping();
+            strangers.getFirst().expectClosed();
+            await().until(() -> small.endpoints.open() <= 20);
+        }
+    }
+
+    @Test
+    void refusesAnUpgradeWithVeryManyHeaders() {
+        RawClient client = rig.closing(RawClient.connect(rig.port("websocket")));
+        String unfinished = "GET /mqtt HTTP/1.1\r\n" + "a:\r\n".repeat(200);
+        long before = rig.counters().refusedUpgrades.sum();
+
+        client.send(unfinished.getBytes(StandardCharsets.US_ASCII));
+
+        await().until(() -> rig.counters().refusedUpgrades.sum() == before + 1);
     }
 
     @Test

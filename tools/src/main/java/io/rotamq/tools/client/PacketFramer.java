@@ -7,6 +7,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Passes on whole packets, each followed by {@link #END}, so that a length inside one cannot make
@@ -19,6 +20,13 @@ final class PacketFramer extends ByteToMessageDecoder {
 
     private static final int CONNACK = 2;
     private static final int PUBLISH = 3;
+
+    private static final byte USER_PROPERTY = 0x26;
+
+    /** Netty builds objects of twenty times their size from user properties. */
+    private static final int MAX_USER_PROPERTIES = 200_000;
+
+    private static final int MAX_CONTROL_BYTES = 1 << 20;
 
     private final int maxPacketBytes;
     private final boolean mqtt5;
@@ -57,7 +65,9 @@ final class PacketFramer extends ByteToMessageDecoder {
 
     private void frame(ByteBuf in, int header, int length, List<Object> out) {
         int type = in.getUnsignedByte(in.readerIndex()) >> 4;
-        if (header + length > maxPacketBytes) {
+        int limit = type == PUBLISH ? maxPacketBytes : Math.min(maxPacketBytes, MAX_CONTROL_BYTES);
+        if (header + length > limit
+                || (type == PUBLISH && hasTooManyProperties(in, header, length))) {
             if (type != PUBLISH) {
                 throw malformed(in, "a control packet has " + (header + length) + " bytes");
             }
@@ -68,6 +78,27 @@ final class PacketFramer extends ByteToMessageDecoder {
             out.add(END);
             first = false;
         }
+    }
+
+    /** Counts the bytes that could begin one, once a packet that is large enough has arrived. */
+    private boolean hasTooManyProperties(ByteBuf in, int header, int length) {
+        if (!mqtt5 || length <= MAX_CONTROL_BYTES || in.readableBytes() < header + length) {
+            return false;
+        }
+        int start = in.readerIndex();
+        int packetId = (in.getByte(start) & 6) == 0 ? 0 : Short.BYTES;
+        int at = start + header + Short.BYTES + in.getUnsignedShort(start + header) + packetId;
+        int bytes = 0;
+        for (int shift = 0; shift < 28; shift += 7) {
+            byte digit = in.getByte(at++);
+            bytes |= (digit & 0x7F) << shift;
+            if (digit >= 0) {
+                break;
+            }
+        }
+        int end = Math.min(at + bytes, start + header + length);
+        return IntStream.range(at, end).filter(i -> in.getByte(i) == USER_PROPERTY).count()
+                > MAX_USER_PROPERTIES;
     }
 
     /** A broker without MQTT 5 answers in its own version, which has no property length. */
