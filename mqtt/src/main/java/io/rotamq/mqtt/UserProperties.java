@@ -3,12 +3,19 @@ package io.rotamq.mqtt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Reads and writes user properties in the encoding of {@code Publish.properties()}. */
 public final class UserProperties {
+    /**
+     * The most that a client may send in one packet. Whoever reads them builds objects of many
+     * times their size, and some clients need time with the square of their number.
+     */
+    public static final int MAX = 1_000;
+
     private static final byte PAYLOAD_FORMAT = 0x01;
     private static final byte CORRELATION_DATA = 0x09;
     private static final byte USER_PROPERTY = 0x26;
@@ -47,14 +54,26 @@ public final class UserProperties {
                 .put(value);
     }
 
+    /** A view that decodes each when it is read, so that it takes no more memory than they do. */
     public static List<UserProperty> decode(byte[] properties) {
-        List<UserProperty> all = new ArrayList<>();
-        for (int at = 0; at < properties.length; at = next(properties, at)) {
-            if (properties[at] == USER_PROPERTY) {
-                all.add(new UserProperty(text(properties, at + 1), valueAt(properties, at)));
+        int[] starts = starts(properties).toArray();
+        return new AbstractList<>() {
+            @Override
+            public UserProperty get(int index) {
+                int at = starts[index];
+                return new UserProperty(text(properties, at + 1), valueAt(properties, at));
             }
-        }
-        return all;
+
+            @Override
+            public int size() {
+                return starts.length;
+            }
+        };
+    }
+
+    private static IntStream starts(byte[] properties) {
+        return IntStream.iterate(0, at -> at < properties.length, at -> next(properties, at))
+                .filter(at -> properties[at] == USER_PROPERTY);
     }
 
     /** Where the last user property of this name begins; -1 if there is none. */

@@ -39,6 +39,7 @@ public final class DeadLetterRequests {
 
     public Map<String, ?> list(ApiRequest request, SubscriptionFilter group)
             throws StreamException, ApiException {
+        request.reserveForPayloads();
         DeadLetterService.Page page = page(request, group);
         Map<String, @Nullable Object> view = new LinkedHashMap<>();
         view.put("items", page.letters().stream().map(DeadLetterViews::of).toList());

@@ -42,8 +42,8 @@ public record LimitSettings(
                     "limits.max-connections",
                     NumericTypes.integer(1, 10_000_000),
                     "100000",
-                    "The maximum number of connections on all listeners together; further ones are"
-                            + " closed at once.");
+                    "The maximum number of MQTT connections on all listeners together. A further"
+                            + " one displaces one that has not logged in, or is closed at once.");
     static final Setting<Duration> CONNECT_TIMEOUT =
             Setting.of(
                     "limits.connect-timeout",

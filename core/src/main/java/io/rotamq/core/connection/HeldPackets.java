@@ -35,11 +35,18 @@ final class HeldPackets {
     /** The memory that the connections of one shard share. */
     static final class Budget {
         private static final long LIMIT = 16 << 20;
+        private static final int SMALL_BYTES = 16 << 10;
 
         private long used;
 
         boolean isExceeded() {
             return used > LIMIT;
+        }
+
+        /** Slowed clients may fill the limit, so those that await an authorization get as much. */
+        boolean hasRoomToAuthorize(Packet packet) {
+            long bytes = size(packet);
+            return bytes <= SMALL_BYTES || used <= LIMIT || used + bytes <= 2 * LIMIT;
         }
     }
 

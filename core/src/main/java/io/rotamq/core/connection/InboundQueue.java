@@ -15,6 +15,7 @@ import io.rotamq.mqtt.Disconnect;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.Pingresp;
 import io.rotamq.mqtt.Publish;
+import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Subscribe;
 import io.rotamq.mqtt.Unsubscribe;
 import java.util.Deque;
@@ -141,6 +142,14 @@ final class InboundQueue {
         Deque<AccessRequest> unanswered = requireNonNull(peer).access.unanswered(packet);
         if (unanswered == null) {
             handle(packet);
+            return;
+        }
+        if (!budget.hasRoomToAuthorize(packet)) {
+            if (packet instanceof Publish publish) {
+                drop(DropReason.AUTHORIZATION_UNAVAILABLE, publish);
+            }
+            client.disconnectUnanswered(
+                    ReasonCode.QUOTA_EXCEEDED, "too many large packets await their authorization");
             return;
         }
         hold().addFirst(packet, Stage.AUTHORIZED);

@@ -29,6 +29,7 @@ record UpgradeStep(
                         new Section("Durable groups and streams", GroupSteps.ALL),
                         new Section("Sessions, plain groups and clients", ClientSteps.ALL),
                         new Section("The runner and the packages", WorkerSteps.ALL),
+                        new Section("Limits of the ports", ListenerSteps.ALL),
                         new Section("Scripts and operation", ScriptSteps.ALL));
     }
 

@@ -242,7 +242,8 @@ public final class StreamRoutes implements ApiModule {
         return CatalogLosses.between(streams, before, copy.streams().catalog());
     }
 
-    private Map<String, ?> read(ApiRequest request) throws StreamException {
+    private Map<String, ?> read(ApiRequest request) throws StreamException, ApiException {
+        request.reserveForPayloads();
         Map<String, String> query = request.query();
         allowOnly(query, "partition", "from", "limit");
         int partition = partition(query).orElse(0);
@@ -260,7 +261,8 @@ public final class StreamRoutes implements ApiModule {
                 records.stream().map(each -> StreamViews.of(partition, each)).toList());
     }
 
-    private Map<String, ?> search(ApiRequest request) throws StreamException {
+    private Map<String, ?> search(ApiRequest request) throws StreamException, ApiException {
+        request.reserveForPayloads();
         Map<String, String> given = request.query();
         allowOnly(
                 given,
