@@ -1,6 +1,7 @@
 package io.rotamq.runner;
 
 import io.rotamq.runner.handler.JobHandler;
+import io.rotamq.runner.metrics.MetricsServer;
 import io.rotamq.runner.output.OutputHandler;
 import io.rotamq.tools.client.OptionValues;
 import io.rotamq.tools.client.Terminal;
@@ -102,7 +103,10 @@ public final class WorkCommand implements Callable<Integer> {
                             handlerOptions.batch(handler),
                             handler instanceof OutputHandler);
             Duration interval = OptionValues.time("--status-interval", statusInterval);
-            try (var _ = metrics == null ? null : new MetricsServer(metrics, status);
+            try (var _ =
+                            metrics == null
+                                    ? null
+                                    : new MetricsServer(metrics, status::metrics, status::problem);
                     Runner runner = new Runner(settings, handler, status)) {
                 onStop.accept(settings.drainTimeout(), runner::stop);
                 return runner.run(interval);

@@ -1,4 +1,4 @@
-package io.rotamq.runner;
+package io.rotamq.runner.metrics;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -34,26 +34,35 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the runner's metrics and health, on a thread of its own. A connection gets one answer, and
  * nothing that a caller does is logged.
  */
-final class MetricsServer implements AutoCloseable {
+public final class MetricsServer implements AutoCloseable {
     static final int MAX_CONNECTIONS = 128;
 
     private static final int CONNECTION_SECONDS = 10;
 
-    private final WorkStatus status;
+    private final Supplier<String> metrics;
+    private final Supplier<@Nullable String> health;
     private final boolean onLoopback;
     private final EventLoopGroup thread;
 
     /** The open connections with their callers, oldest first. Owned by the server's thread. */
     private final Map<SocketChannel, InetAddress> connections = new LinkedHashMap<>();
 
-    /** Throws IllegalArgumentException if it cannot listen there. */
-    MetricsServer(String address, WorkStatus status) {
-        this.status = status;
+    /**
+     * Throws IllegalArgumentException if it cannot listen there.
+     *
+     * @param health why the runner takes no jobs; null if it does
+     */
+    public MetricsServer(
+            String address, Supplier<String> metrics, Supplier<@Nullable String> health) {
+        this.metrics = metrics;
+        this.health = health;
         String text = address.strip().replaceFirst("^:?(?=\\d+$)", "127.0.0.1:");
         OptionValues.require(text.matches(".+:\\d{1,5}"), "--metrics must be PORT or HOST:PORT");
         InetSocketAddress local = resolve(text);
@@ -154,9 +163,9 @@ final class MetricsServer implements AutoCloseable {
         if (onLoopback && Hosts.isForeign(request.headers().get("Host", ""))) {
             return response(403, "the Host is not this runner; use its IP address or localhost\n");
         }
-        String problem = status.problem();
+        String problem = health.get();
         return switch (new QueryStringDecoder(request.uri()).rawPath()) {
-            case "/metrics" -> response(200, WorkMetrics.text(status));
+            case "/metrics" -> response(200, metrics.get());
             case "/health" ->
                     response(
                             problem == null ? 200 : 503,

@@ -1,4 +1,4 @@
-package io.rotamq.runner;
+package io.rotamq.runner.metrics;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,8 +20,6 @@ class MetricsServerTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final String HEALTH = "GET /health HTTP/1.1\r\nHost: localhost\r\n\r\n";
 
-    private final List<String> log = new ArrayList<>();
-    private final WorkStatus status = new WorkStatus(log::add);
     private final List<Socket> sockets = new ArrayList<>();
     private MetricsServer server;
     private int port;
@@ -31,8 +29,7 @@ class MetricsServerTest {
         try (ServerSocket free = new ServerSocket(0, 1, LOOPBACK)) {
             port = free.getLocalPort();
         }
-        status.subscribed = true;
-        server = new MetricsServer(String.valueOf(port), status);
+        server = new MetricsServer(String.valueOf(port), () -> "", () -> null);
     }
 
     @AfterEach
@@ -74,14 +71,12 @@ class MetricsServerTest {
         for (Socket evicted : sockets.subList(1, MetricsServer.MAX_CONNECTIONS)) {
             assertThat(evicted.getInputStream().read()).isEqualTo(-1);
         }
-        assertThat(log).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"'GET /'", "'GET / HTTP/1.1\r\nCookie: '"})
     void anEndlessLineIsRefusedAfterAFewKibibytes(String start) throws IOException {
         assertThat(ask(connect(LOOPBACK), start + "x".repeat(9_000))).isEqualTo("HTTP/1.1 400");
-        assertThat(log).isEmpty();
     }
 
     @Test
@@ -98,7 +93,7 @@ class MetricsServerTest {
     @Test
     void aPortThatIsTakenIsNamed() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new MetricsServer(String.valueOf(port), status))
+                .isThrownBy(() -> new MetricsServer(String.valueOf(port), () -> "", () -> null))
                 .withMessageStartingWith("--metrics: cannot listen on 127.0.0.1:" + port);
     }
 }
