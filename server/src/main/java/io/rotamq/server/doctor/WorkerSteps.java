@@ -39,6 +39,30 @@ final class WorkerSteps {
                             fails, and a Node.js handler with a second parameter is refused
                             """),
                     step(
+                            "node-signals",
+                            "Have a Node.js program that goes on for over five seconds after `work`"
+                                    + " has ended at SIGTERM or SIGINT",
+                            "Add a listener for that signal, or pass `signal`. Without one, the"
+                                    + " signal now ends the program"),
+                    step(
+                            "python-signals",
+                            "Have a Python program with a handler of its own for SIGTERM or SIGINT,"
+                                    + " and call `work` without `stop`",
+                            "Expect that handler to be called as well. If it exits, the exit waits"
+                                    + " for the running jobs"),
+                    step(
+                                    "worker-leases",
+                                    "Use the package for Python or Node.js",
+                                    "Upgrade all nodes of the broker first. Until then, a new"
+                                            + " package takes no jobs")
+                            .onlyIf(Installation::hasDurableGroups),
+                    step(
+                            "worker-addresses",
+                            "Give a package several brokers of which only some have `mqtts://`, or"
+                                    + " an empty password file",
+                            "All of them now use TLS, and an empty password is refused, as by the"
+                                    + " runner"),
+                    step(
                             "kafka-time",
                             "Read a job's time from the timestamp of Kafka's records",
                             "Read the header `rotamq-time`, or give `--kafka-timestamp stored`"),
