@@ -70,7 +70,7 @@ class KafkaOutputIT {
     @Test
     void runnersThatShareEveryKeyKeepItsOrderWhileOneIsKilled() throws Exception {
         create("key_shared", Map.of());
-        pool.set("--affinity=none", "--max-attempts=0");
+        pool.set("--affinity=none", "--max-attempts=0", "--lease=5s");
         List<String> options = Commands.of("--batch=2", "--status-interval=50ms", to(kafka));
         try (var first = pool.work(options);
                 var second = pool.work(options);

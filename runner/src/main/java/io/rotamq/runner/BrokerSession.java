@@ -4,11 +4,11 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.mqtt.MqttMessage;
-import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.rotamq.runner.SessionEnd.Kind;
 import io.rotamq.runner.handler.Outcome;
+import io.rotamq.runner.lease.Lease;
 import io.rotamq.tools.client.Connection;
 import io.rotamq.tools.client.Endpoint;
 import io.rotamq.tools.client.Packets;
@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * the broker, and leaves without cost to the jobs at a stop or pause. Used on the event loop only.
  */
 final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
-    private static final int HANDSHAKE_SECONDS = 20;
+    private static final int HANDSHAKE_MILLIS = 20_000;
     private static final int CLOSE_SECONDS = 1;
     private static final int EMPTY_POLL_MILLIS = 250;
 
@@ -35,17 +34,16 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
     private final EventLoop loop;
     private final WorkSettings settings;
     private final Dispatcher dispatcher;
+    private final LeasedJobs leasedJobs;
     private final WorkStatus status;
     private final Listener listener;
-    private final KeepAlive keepAlive = new KeepAlive();
 
     /** Deliveries that wait for SUBACK to say how to settle them. */
     private final List<MqttPublishMessage> early = new ArrayList<>();
 
-    private @Nullable Connection connection;
+    private @Nullable Transport transport;
     private @Nullable Accepted accepted;
     private @Nullable Terms terms;
-    private @Nullable Future<?> timer;
     private @Nullable String checkpointName;
 
     /** Set once the runner has begun to leave. */
@@ -54,21 +52,13 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
     /** How long the broker keeps the session; 0 before CONNACK. Read by any thread. */
     volatile long sessionSeconds;
 
-    private boolean flushScheduled;
-    private boolean reading = true;
+    /** Whether it has joined a durable group under the lease. */
+    private boolean leased;
+
     private boolean receivingPacket;
     private boolean unsubscribed;
     private boolean unsubscribing;
     private boolean finalPingSent;
-    private boolean disconnected;
-
-    /** The parts that depend on the CONNACK. */
-    private record Accepted(
-            Subscription subscription,
-            Publishes publishes,
-            Settlements settlements,
-            Replies replies,
-            boolean renewsLogins) {}
 
     /** What the runner learns of its group. */
     interface Listener {
@@ -83,11 +73,13 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
             EventLoop loop,
             WorkSettings settings,
             Dispatcher dispatcher,
+            LeasedJobs leasedJobs,
             WorkStatus status,
             Listener listener) {
         this.loop = loop;
         this.settings = settings;
         this.dispatcher = dispatcher;
+        this.leasedJobs = leasedJobs;
         this.status = status;
         this.listener = listener;
     }
@@ -96,33 +88,44 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
      * @param resume whether a broker has granted this runner a session before
      */
     void start(Connection opened, Endpoint endpoint, boolean resume) {
-        connection = opened;
+        transport = new Transport(loop, opened, cause -> end(Kind.LOST, cause));
         checkpointName = dispatcher.checkpointName();
-        send(Subscription.connect(settings, endpoint, resume, checkpointName));
-        awaitSubAck(0);
+        MqttMessage connect = Subscription.connect(settings, endpoint, resume, checkpointName);
+        if (wantsLease()) {
+            leasedJobs.lease.offer(connect);
+        }
+        send(connect);
+        long patience = leasedJobs.patienceMillis;
+        awaitSubAck(0, patience > 0 ? Math.min(patience, HANDSHAKE_MILLIS) : HANDSHAKE_MILLIS);
+    }
+
+    /** Checkpoints already keep a repeated job from having an effect. */
+    private boolean wantsLease() {
+        return checkpointName == null && settings.source().isShared();
     }
 
     /** The jobs of a resumed session come first, which takes long on a slow line. */
-    private void awaitSubAck(int earlyJobs) {
+    private void awaitSubAck(int earlyJobs, long millis) {
         loop.schedule(
                 () -> {
                     if (terms != null || ended.isDone()) {
                         return;
                     }
                     if (accepted != null && (receivingPacket || early.size() > earlyJobs)) {
-                        awaitSubAck(early.size());
+                        awaitSubAck(early.size(), millis);
                     } else {
-                        end(Kind.LOST, "no answer within " + HANDSHAKE_SECONDS + " s");
+                        leasedJobs.connectUnanswered();
+                        end(Kind.LOST, "no answer within " + millis / 1000 + " s");
                     }
                 },
-                HANDSHAKE_SECONDS,
-                TimeUnit.SECONDS);
+                millis,
+                MILLISECONDS);
     }
 
     @Override
     public void progressed() {
         receivingPacket = true;
-        keepAlive.progressed();
+        transport().keepAlive.progressed();
     }
 
     @Override
@@ -131,7 +134,7 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
             return;
         }
         receivingPacket = false;
-        keepAlive.received(packet);
+        transport().keepAlive.received(packet);
         switch (packet.fixedHeader().messageType()) {
             case CONNACK -> connected(packet);
             case SUBACK -> {
@@ -146,7 +149,10 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
             case AUTH -> LoginRenewal.answered(packet, status);
             case UNSUBACK -> unsubscribed();
             case PINGRESP -> {}
-            case DISCONNECT -> end(Kind.ofDisconnect(packet), Packets.reason(packet));
+            case DISCONNECT -> {
+                boolean replaced = SessionEnd.isTakeover(packet) && leasedJobs.yieldToTakeover();
+                end(replaced ? Kind.TAKEN_OVER : Kind.LOST, Packets.reason(packet));
+            }
             default -> end(Kind.LOST, "unexpected " + packet.fixedHeader().messageType());
         }
         continueLeaving();
@@ -166,9 +172,7 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
 
     /** Stops taking jobs. The connection ends when those that it holds are drained. */
     void drain() {
-        if (terms == null) {
-            end(Kind.DRAINED, "stopped");
-        } else if (leaving == null) {
+        if (leaving == null) {
             leaving = Kind.DRAINED;
         }
         continueLeaving();
@@ -180,7 +184,10 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
      * PUBACKs and sent all jobs.
      */
     void continueLeaving() {
-        if (terms == null || disconnected || ended.isDone()) {
+        if (terms == null && leaving != null && leasedJobs.isFinished()) {
+            end(Kind.DRAINED, "stopped");
+        }
+        if (terms == null || transport().isDisconnected() || ended.isDone()) {
             return;
         }
         limitReading();
@@ -190,19 +197,19 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
         if (leaving == null || accepted().subscription().isPending()) {
             return;
         }
-        if (!unsubscribed && !keepsSubscription()) {
+        if (!unsubscribed && !keepsSubscription() && !leased) {
             unsubscribed = true;
             unsubscribing = true;
             send(Packets.unsubscribe(Subscription.PACKET_ID, accepted().subscription().filter()));
         }
         if (unsubscribing
-                || leaving == Kind.DRAINED && !dispatcher.isDrained()
+                || leaving == Kind.DRAINED && !(dispatcher.isDrained() && leasedJobs.isFinished())
                 || !accepted().publishes().isConfirmed()) {
             finalPingSent = false;
         } else if (!finalPingSent) {
             finalPingSent = true;
             send(MqttMessage.PINGREQ);
-        } else if (keepAlive.arePingsAnswered()) {
+        } else if (transport().keepAlive.arePingsAnswered()) {
             disconnect();
         }
     }
@@ -223,15 +230,10 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
     void disconnect() {
         if (terms == null) {
             end(Kind.DRAINED, "stopped");
-        } else if (!disconnected && !ended.isDone()) {
+        } else if (!transport().isDisconnected() && !ended.isDone()) {
             accepted().settlements().releaseFinished();
             boolean returns = terms.results() && (leaving == Kind.PAUSED || !unsubscribed);
-            send(
-                    MqttMessageBuilders.disconnect()
-                            .reasonCode((byte) 0)
-                            .properties(returns ? Settlements.result(Settlements.RETURN) : null)
-                            .build());
-            disconnected = true;
+            transport().disconnect(returns);
             // Closing a socket with unread jobs resets it, which can lose the DISCONNECT.
             loop.schedule(() -> closed("stopped"), CLOSE_SECONDS, TimeUnit.SECONDS);
         }
@@ -242,9 +244,7 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
         if (ended.isDone()) {
             return;
         }
-        if (delivery.replyTo == null
-                || outcome instanceof Outcome.Replay
-                || outcome instanceof Outcome.Retry && !delivery.isLastAttempt()) {
+        if (!delivery.needsReply(outcome)) {
             settle(delivery, outcome);
         } else {
             accepted().replies().reply(delivery, outcome, result -> settle(delivery, result));
@@ -282,11 +282,7 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
             refused(connAck, "");
             return;
         }
-        int granted = Packets.property(connAck, MqttProperties.SERVER_KEEP_ALIVE, 0);
-        long period = 500L * (granted > 0 ? granted : settings.client().keepAliveSeconds());
-        timer =
-                loop.scheduleWithFixedDelay(
-                        () -> checkBroker(period), period, period, MILLISECONDS);
+        transport().accepted(connAck, settings.client().keepAliveSeconds(), this::intervalPassed);
         sessionSeconds =
                 Integer.toUnsignedLong(
                         Packets.property(
@@ -311,7 +307,8 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
                                 connAck,
                                 cause -> end(Kind.LOST, cause)),
                         new Replies(publishes, status, settings.jobs().reply().maxBytes(), connAck),
-                        LoginRenewal.isAgreed(connAck));
+                        LoginRenewal.isAgreed(connAck),
+                        wantsLease() && Lease.isAgreed(connAck));
     }
 
     private void subscriptionAnswered(MqttMessage subAck) {
@@ -325,16 +322,11 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
             return;
         }
         Terms before = terms;
-        terms = subscription.terms();
-        if (terms == null) {
+        if (!updateTerms()) {
             return;
         }
-        if (before == null
-                || before.explicit() != terms.explicit()
-                || !before.type().equals(terms.type())) {
-            status.subscribed = true;
-            status.explicit = terms.explicit();
-            listener.subscribed(subscription);
+        if (!leased && (before == null || terms().explicit())) {
+            leased = wantsLease() && leasedJobs.joined(accepted(), transport(), before == null);
         }
         if (before == null && !Objects.equals(checkpointName, dispatcher.checkpointName())) {
             // The database was first reached after the CONNECT, which should have named it.
@@ -345,6 +337,21 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
         }
         early.forEach(this::submit);
         early.clear();
+    }
+
+    /** False while the subscription is not granted. */
+    private boolean updateTerms() {
+        Terms before = terms;
+        terms = accepted().subscription().terms();
+        if (terms != null
+                && (before == null
+                        || before.explicit() != terms.explicit()
+                        || !before.type().equals(terms.type()))) {
+            status.subscribed = true;
+            status.explicit = terms.explicit();
+            listener.subscribed(accepted().subscription());
+        }
+        return terms != null;
     }
 
     private void lookedUp(MqttMessage subAck) {
@@ -376,7 +383,10 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
     }
 
     private void deliver(MqttPublishMessage publish) {
-        if (terms == null || !early.isEmpty() || awaitsNewTerms(publish)) {
+        if (accepted().leases() && Lease.isAnswer(publish)) {
+            leasedJobs.answerArrived(publish);
+            updateTerms();
+        } else if (terms == null || !early.isEmpty() || awaitsNewTerms(publish)) {
             early.add(publish);
         } else {
             submit(publish);
@@ -385,7 +395,7 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
 
     /** A group's type and limits can change, and a plain one can be made durable. */
     private boolean awaitsNewTerms(MqttMessage publish) {
-        if (!terms().results() || leaving != null) {
+        if (!terms().results() || leaving != null || leased) {
             return false;
         }
         boolean madeDurable = !terms().explicit() && ReceivedJob.isFromStream(publish);
@@ -397,17 +407,23 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
     }
 
     private void submit(MqttPublishMessage publish) {
-        if (disconnected
+        if (transport().isDisconnected()
                 || leaving != null && keepsSubscription() && Packets.packetId(publish) != 0) {
             return; // it goes back with the connection
         }
-        ReceivedJob delivery = new ReceivedJob(publish, terms(), settings.jobs(), this);
+        ReceivedJob delivery =
+                new ReceivedJob(
+                        publish, terms(), settings.jobs(), this, leased ? leasedJobs : this);
         String refused = delivery.refusedResponseTopic();
         if (refused != null) {
             status.failedReplies.incrementAndGet();
             status.log("cannot reply to " + delivery + ": --reply does not allow " + refused);
         }
-        accepted().settlements().received(delivery);
+        if (delivery.owner instanceof LeasedJobs) {
+            leasedJobs.received(delivery);
+        } else {
+            accepted().settlements().received(delivery);
+        }
         limitReading();
     }
 
@@ -424,41 +440,25 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
                                 || !accepted().publishes().isConfirmed()
                                 || accepted().settlements().unsettled()
                                         <= settings.jobs().window());
-        if (room != reading && connection != null) {
-            reading = room;
-            connection.setReading(room);
-        }
+        transport().setReading(room || leased && leasedJobs.lease.isRunningOut());
     }
 
-    private void checkBroker(long periodMillis) {
-        if (reading && keepAlive.isOverdue(periodMillis)) {
-            end(Kind.LOST, "no answer to PINGREQ");
-            return;
-        }
-        send(MqttMessage.PINGREQ);
-        // The broker reports a revoked subscription only after the last job, which may take hours.
-        // A plain group is not asked, because that could found it again without its type.
-        if (terms != null && terms.explicit() && status.running > 0 && leaving == null) {
+    private void intervalPassed() {
+        if (leased) {
+            limitReading();
+        } else if (terms != null && terms.explicit() && status.running > 0 && leaving == null) {
+            // The broker reports a revoked subscription only after the last job, which may take
+            // hours. A plain group is not asked, as that could found it again without its type.
             accepted().subscription().refresh();
         }
     }
 
-    /** The packets of one turn of the event loop share a system call. */
     private void send(MqttMessage packet) {
-        if (disconnected) {
-            return;
-        }
-        Connection open = Objects.requireNonNull(connection);
-        keepAlive.sent(packet);
-        open.write(packet);
-        if (!flushScheduled) {
-            flushScheduled = true;
-            loop.execute(
-                    () -> {
-                        flushScheduled = false;
-                        open.flush();
-                    });
-        }
+        transport().send(packet);
+    }
+
+    private Transport transport() {
+        return Objects.requireNonNull(transport);
     }
 
     private Accepted accepted() {
@@ -474,8 +474,8 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
             return;
         }
         status.subscribed = false;
-        if (timer != null) {
-            timer.cancel(false);
+        if (leased) {
+            leasedJobs.disconnected();
         }
         if (accepted != null) {
             // Jobs that the broker may have dropped with the session run on: a repeat beats a loss.
@@ -485,9 +485,9 @@ final class BrokerSession implements Connection.Listener, ReceivedJob.Owner {
                             .toList());
         }
         dispatcher.leaving(false);
-        if (connection != null) {
-            connection.flush();
-            connection.close();
+        boolean disconnected = transport != null && transport.isDisconnected();
+        if (transport != null) {
+            transport.close();
         }
         ended.complete(
                 new SessionEnd(

@@ -111,7 +111,7 @@ final class Dispatcher {
             (leaving ? status.returned : status.abandoned).incrementAndGet();
             Run run = delivery.run;
             if (run == null) {
-                held.remove(delivery);
+                release(delivery, null);
             } else if (--run.wanted == 0 && handler.canStopJobs()) {
                 run.stop();
             }
@@ -119,17 +119,28 @@ final class Dispatcher {
         startJobs();
     }
 
+    private void release(ReceivedJob abandoned, @Nullable Outcome outcome) {
+        held.remove(abandoned);
+        abandoned.owner.stopped(abandoned, outcome);
+    }
+
+    /** Gives up a delivery that is not running, because the broker wants it back. */
+    void withdraw(ReceivedJob waiting) {
+        status.returned.incrementAndGet();
+        held.remove(waiting);
+    }
+
     /** Gives up the deliveries that wait behind one in its partition, and returns them. */
     List<ReceivedJob> withdrawSuccessors(ReceivedJob first) {
-        return withdraw(each -> each.follows(first));
+        return withdrawAll(each -> each.follows(first));
     }
 
     /** The same for all that have not started. */
     List<ReceivedJob> withdrawWaiting() {
-        return withdraw(_ -> true);
+        return withdrawAll(_ -> true);
     }
 
-    private List<ReceivedJob> withdraw(Predicate<ReceivedJob> which) {
+    private List<ReceivedJob> withdrawAll(Predicate<ReceivedJob> which) {
         List<ReceivedJob> waiting =
                 held.all()
                         .filter(each -> each.run == null && which.test(each))
@@ -175,7 +186,7 @@ final class Dispatcher {
         startJobs();
     }
 
-    private void startJobs() {
+    void startJobs() {
         while (!pause.isOn() && !stopped && running.size() < settings.concurrency()) {
             List<ReceivedJob> next = held.take(Math.max(1, settings.batch()), this::mayStart);
             if (next.isEmpty()) {
@@ -188,7 +199,8 @@ final class Dispatcher {
     }
 
     private boolean mayStart(ReceivedJob delivery) {
-        return !(status.draining || leaving) || !delivery.goesBackAtStop();
+        return delivery.owner.mayStart()
+                && (!(status.draining || leaving) || !delivery.goesBackAtStop());
     }
 
     /** Whether a drain is over: what is left goes back to the broker. */
@@ -305,13 +317,13 @@ final class Dispatcher {
         for (int i = 0; i < left.size(); i++) {
             left.get(i).half = halves[2 * i / left.size()];
         }
-        run.deliveries.stream().filter(each -> each.released).forEach(held::remove);
+        run.deliveries.stream().filter(each -> each.released).forEach(each -> release(each, null));
         left.reversed().forEach(held::makeReady);
     }
 
     private void finished(ReceivedJob delivery, Run run, Outcome outcome) {
         if (delivery.released) {
-            held.remove(delivery);
+            release(delivery, outcome);
         } else if (outcome instanceof Outcome.Misconfigured
                 || outcome instanceof Outcome.Deferred) {
             held.makeReady(delivery);

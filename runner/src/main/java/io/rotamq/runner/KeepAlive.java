@@ -21,12 +21,15 @@ final class KeepAlive {
     private long bytesSinceRequest;
     private int unansweredPings;
     private int silentPeriods;
+    private int silentIntervals;
 
     void sent(MqttMessage packet) {
         boolean expectsAnswer = packet.fixedHeader().messageType() == MqttMessageType.PINGREQ;
         unansweredPings += expectsAnswer ? 1 : 0;
         if (packet instanceof MqttPublishMessage publish) {
-            bytesSinceRequest += publish.payload().readableBytes();
+            // Results and heartbeats are small, but would add up.
+            boolean settles = publish.variableHeader().topicName().startsWith("$SYS/settle/");
+            bytesSinceRequest += settles ? 0 : publish.payload().readableBytes();
             expectsAnswer = Packets.packetId(publish) != 0;
         }
         if (expectsAnswer) {
@@ -50,12 +53,20 @@ final class KeepAlive {
 
     void progressed() {
         silentPeriods = 0;
+        silentIntervals = 0;
     }
 
     /** Called once per period, which is half of the keep alive, while the runner reads. */
     boolean isOverdue(long periodMillis) {
-        long unseen = Objects.requireNonNullElse(unanswered.peek(), 0L);
-        long allowance = SlowLine.millis(unseen);
-        return silentPeriods++ >= 2 + allowance / periodMillis;
+        return silentPeriods++ >= 2 + allowanceMillis() / periodMillis;
+    }
+
+    /** The same before each heartbeat. Counting them leaves out a stall of the runner itself. */
+    boolean missesAnswers(long intervalMillis, long limitMillis) {
+        return ++silentIntervals * intervalMillis > limitMillis + allowanceMillis();
+    }
+
+    private long allowanceMillis() {
+        return SlowLine.millis(Objects.requireNonNullElse(unanswered.peek(), 0L));
     }
 }

@@ -9,6 +9,7 @@ import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.rotamq.runner.handler.Job;
 import io.rotamq.runner.handler.Outcome;
 import io.rotamq.runner.handler.TraceContext;
+import io.rotamq.runner.lease.Result;
 import io.rotamq.tools.client.Packets;
 import io.rotamq.worker.position.JobOrigin;
 import io.rotamq.worker.position.Progress;
@@ -107,8 +108,19 @@ final class ReceivedJob {
     /** Whether jobs of its key may be waiting here, and would overtake it if it went back. */
     private final boolean orderedHere;
 
-    /** The connection that a delivery came on. */
+    /** The lease that a delivery is held under, or else the connection that it came on. */
     interface Owner {
+        default boolean mayStart() {
+            return true;
+        }
+
+        /**
+         * The dispatcher has given the job up, and it no longer runs.
+         *
+         * @param outcome null if it was not running
+         */
+        default void stopped(ReceivedJob delivery, @Nullable Outcome outcome) {}
+
         /** The job is done or dead, or its retry is the broker's to make. */
         void ended(ReceivedJob delivery, Outcome outcome);
 
@@ -119,10 +131,17 @@ final class ReceivedJob {
         void handBack(ReceivedJob delivery, Duration delay);
     }
 
-    ReceivedJob(MqttPublishMessage publish, Terms terms, WorkSettings.Jobs settings, Owner owner) {
+    /**
+     * @param explicitOwner the owner if the job is settled by a publish
+     */
+    ReceivedJob(
+            MqttPublishMessage publish,
+            Terms terms,
+            WorkSettings.Jobs settings,
+            Owner connection,
+            Owner explicitOwner) {
         this.terms = terms;
         this.settings = settings;
-        this.owner = owner;
         packetId = Packets.packetId(publish);
         payload = ByteBufUtil.getBytes(publish.payload());
         String topic = publish.variableHeader().topicName();
@@ -130,6 +149,7 @@ final class ReceivedJob {
         // Without explicit settlement, a settlement topic is the publisher's invention.
         String settle = terms.explicit() ? properties.remove(SETTLE_PROPERTY) : null;
         settleTopic = settle != null && settle.startsWith("$SYS/settle/") ? settle : null;
+        owner = settleTopic == null ? connection : explicitOwner;
         ackTimeoutMillis = settleTopic == null ? 0 : number(properties.remove("ack-timeout-ms"));
         boolean counted = settleTopic == null && terms.results();
         firstAttempt =
@@ -174,6 +194,29 @@ final class ReceivedJob {
             metadata.put("attempt", String.valueOf(firstAttempt + failures));
         }
         return new Job(payload, metadata, trace, replyTo == null ? 0 : settings.reply().maxBytes());
+    }
+
+    /** Whether the job ends for good, and its publisher is to be answered. */
+    boolean needsReply(Outcome outcome) {
+        return replyTo != null
+                && !(outcome instanceof Outcome.Replay)
+                && (!(outcome instanceof Outcome.Retry) || isLastAttempt());
+    }
+
+    Result result(Outcome outcome, int maxErrorBytes) {
+        return switch (outcome) {
+            case Outcome.Done _ -> Result.DONE;
+            case Outcome.Dead(String cause) ->
+                    new Result(
+                            "dead " + Replies.printable(cause),
+                            ErrorText.of(cause, errorOutput, maxErrorBytes));
+            case Outcome.Retry(String cause, Duration delay, _) ->
+                    new Result(
+                            delay == null ? "retry" : "retry " + delay.toMillis() + "ms",
+                            ErrorText.of(cause, errorOutput, maxErrorBytes));
+            case Outcome.Replay(long from) -> new Result("replay " + from, null);
+            default -> throw new IllegalArgumentException("not an end");
+        };
     }
 
     boolean isBatched() {

@@ -32,6 +32,7 @@ final class Runner implements AutoCloseable {
     private static final int MAX_PACKET_BYTES = 268_435_455;
     private static final long FIRST_RECONNECT_MILLIS = 100;
     private static final long MAX_RECONNECT_MILLIS = 5_000;
+    private static final long LEASED_RECONNECT_MILLIS = 500;
     private static final long PAUSE_POLL_MILLIS = 400;
     private static final long PASSWORD_POLL_MILLIS = 250;
 
@@ -42,10 +43,18 @@ final class Runner implements AutoCloseable {
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final EventLoop loop = group.next();
     private final CompletableFuture<Boolean> stopRequested = new CompletableFuture<>();
+
+    /**
+     * Completes when a stopping runner has nothing left to tell a broker that it would reconnect
+     * for.
+     */
+    private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
+
     private final CountDownLatch drained = new CountDownLatch(1);
     private final WorkSettings settings;
     private final WorkStatus status;
     private final Dispatcher dispatcher;
+    private final LeasedJobs leasedJobs;
     private final JobHandler handler;
     private final Announcements announcements;
     private volatile boolean gaveUpJobs;
@@ -62,6 +71,7 @@ final class Runner implements AutoCloseable {
         this.settings = settings;
         this.status = status;
         dispatcher = new Dispatcher(loop, handler, settings.jobs(), status, this::misconfigured);
+        leasedJobs = new LeasedJobs(loop, dispatcher, status, this::continueDrain);
         this.handler = handler;
         announcements = new Announcements(settings, status);
         dispatcher.onProgress(this::continueDrain);
@@ -114,7 +124,7 @@ final class Runner implements AutoCloseable {
         boolean everSubscribed = false;
         int failures = 0;
         for (int next = 0;
-                !await(stopRequested, reconnectMillis(failures, brokers));
+                !await(finished, reconnectMillis(failures, brokers));
                 next = (next + 1) % brokers) {
             long started = System.nanoTime();
             SessionEnd end = connect(settings.client().brokers().get(next));
@@ -143,7 +153,7 @@ final class Runner implements AutoCloseable {
                 reported.clear();
             }
             if (reported.add(end.cause())) {
-                status.log(end.cause() + (stopRequested.isDone() ? "" : "; trying again"));
+                status.log(end.cause() + (finished.isDone() ? "" : "; trying again"));
             }
             boolean lasted =
                     end.wasSubscribed()
@@ -183,13 +193,15 @@ final class Runner implements AutoCloseable {
     /**
      * All brokers are tried before each wait, which is randomised to spread a pool's reconnects.
      */
-    private static long reconnectMillis(int failures, int brokers) {
+    private long reconnectMillis(int failures, int brokers) {
         if (failures == 0 || failures % brokers != 0) {
             return 0;
         }
         long limit =
                 Math.min(
-                        MAX_RECONNECT_MILLIS,
+                        leasedJobs.patienceMillis > 0
+                                ? LEASED_RECONNECT_MILLIS
+                                : MAX_RECONNECT_MILLIS,
                         FIRST_RECONNECT_MILLIS << Math.min(failures / brokers, 20));
         return ThreadLocalRandom.current().nextLong(limit / 2, limit);
     }
@@ -199,8 +211,15 @@ final class Runner implements AutoCloseable {
             Endpoint endpoint = broker.get();
             BrokerSession next =
                     new BrokerSession(
-                            loop, settings, dispatcher, status, new GroupListener(endpoint));
-            Connection connection = Connection.open(group, endpoint, MAX_PACKET_BYTES, next);
+                            loop,
+                            settings,
+                            dispatcher,
+                            leasedJobs,
+                            status,
+                            new GroupListener(endpoint));
+            Connection connection =
+                    Connection.open(
+                            group, endpoint, MAX_PACKET_BYTES, leasedJobs.patienceMillis, next);
             boolean resume = sessionSeconds > 0;
             loop.execute(
                     () -> {
@@ -281,9 +300,11 @@ final class Runner implements AutoCloseable {
             status.log("stopping; jobs still running: " + status.running);
         }
         loop.schedule(this::giveUp, settings.drainTimeout().toNanos(), TimeUnit.NANOSECONDS);
+        leasedJobs.lease.leave();
         if (session != null && !session.ended.isDone()) {
             session.drain();
         }
+        continueDrain();
     }
 
     /** The connection stays until the jobs have stopped, so that no other worker overlaps them. */
@@ -298,6 +319,9 @@ final class Runner implements AutoCloseable {
     }
 
     private void continueDrain() {
+        if (status.draining && (expired || leasedJobs.isFinished())) {
+            finished.complete(true);
+        }
         if (session != null && expired && status.running == 0) {
             session.disconnect();
         } else if (session != null) {

@@ -11,6 +11,10 @@ record SessionEnd(Kind kind, String cause, boolean wasSubscribed) {
     /** Reason codes of CONNACK and SUBACK with which the broker says "not now". */
     private static final Set<Integer> TEMPORARY = Set.of(0x80, 0x88, 0x89, 0x97, 0x9C, 0x9D, 0x9F);
 
+    static boolean isTakeover(MqttMessage disconnect) {
+        return Packets.reasonCode(disconnect) == SESSION_TAKEN_OVER;
+    }
+
     enum Kind {
         DRAINED,
         /** The runner has left, to give its jobs back while it is paused. */
@@ -28,10 +32,6 @@ record SessionEnd(Kind kind, String cause, boolean wasSubscribed) {
         /** For a group that was not found. Another broker's code says nothing about it. */
         static Kind ofLookup(MqttMessage subAck) {
             return GroupLookup.isUnderstood(subAck) ? ofRefusal(subAck) : REFUSED;
-        }
-
-        static Kind ofDisconnect(MqttMessage packet) {
-            return Packets.reasonCode(packet) == SESSION_TAKEN_OVER ? TAKEN_OVER : LOST;
         }
 
         /** For a connection that closes before its SUBACK, perhaps at the wrong kind of peer. */

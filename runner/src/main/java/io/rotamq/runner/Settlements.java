@@ -1,27 +1,27 @@
 package io.rotamq.runner;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
-import io.netty.handler.codec.mqtt.MqttQoS;
 import io.rotamq.runner.handler.Outcome;
+import io.rotamq.runner.lease.Result;
 import io.rotamq.tools.client.Packets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,9 +35,6 @@ import org.jspecify.annotations.Nullable;
  * jobs held, and a long job delays no other.
  */
 final class Settlements {
-    static final String RETURN = "return";
-
-    private static final Result DONE = new Result("done", null);
     private static final Result EXTEND = new Result("extend", null);
     private static final long MIN_EXTENSION_MILLIS = 20;
 
@@ -49,6 +46,8 @@ final class Settlements {
 
     private static final int MIN_ERROR_BYTES = 32;
 
+    final int maxErrorBytes;
+
     private final EventLoop loop;
     private final Consumer<MqttMessage> out;
     private final Consumer<String> disconnect;
@@ -57,6 +56,7 @@ final class Settlements {
     private final WorkStatus status;
 
     private final SequencedSet<ReceivedJob> unsettled = new LinkedHashSet<>();
+    private final Set<ReceivedJob> unsettledUnderLease = new HashSet<>();
     private final Map<ReceivedJob, Future<?>> extensions = new HashMap<>();
     private final Queue<ReceivedJob> unacknowledged = new ArrayDeque<>();
 
@@ -64,18 +64,12 @@ final class Settlements {
     private final Map<ReceivedJob, Result> negative = new HashMap<>();
 
     private final PartitionOrder order = new PartitionOrder();
-    private final int maxErrorBytes;
     private final Future<?> reports;
 
     /** The explicit jobs without a deadline that were unsettled at the last report. */
     private List<ReceivedJob> longJobs = List.of();
 
     private int credit;
-
-    /**
-     * @param error null unless the job has failed
-     */
-    private record Result(String text, @Nullable String error) {}
 
     Settlements(
             EventLoop loop,
@@ -136,27 +130,26 @@ final class Settlements {
         dispatcher.submit(delivery);
     }
 
-    void settle(ReceivedJob delivery, Outcome outcome) {
-        switch (outcome) {
-            case Outcome.Done _ -> settle(delivery, DONE);
-            case Outcome.Dead(String cause) ->
-                    fail(delivery, "dead " + Replies.printable(cause), cause);
-            case Outcome.Retry(String cause, Duration delay, _) -> {
-                fail(delivery, delay == null ? "retry" : "retry " + delay.toMillis() + "ms", cause);
-                if (delivery.partitionOrdered) {
-                    order.returned(delivery.partition(), delivery.offset());
-                    dispatcher.withdrawSuccessors(delivery).forEach(this::returnForOrder);
-                }
-            }
-            case Outcome.Replay(long from) -> settle(delivery, new Result("replay " + from, null));
-            default -> throw new IllegalArgumentException("not an end");
+    /** For a job under a lease, of which only the PUBACK belongs to this connection. */
+    void holdPubAck(ReceivedJob delivery) {
+        unsettledUnderLease.add(delivery);
+        if (delivery.packetId != 0) {
+            unacknowledged.add(delivery);
         }
     }
 
-    private void fail(ReceivedJob delivery, String text, String cause) {
-        settle(
-                delivery,
-                new Result(text, ErrorText.of(cause, delivery.errorOutput, maxErrorBytes)));
+    void releasePubAck(ReceivedJob delivery) {
+        if (unsettledUnderLease.remove(delivery)) {
+            forget(delivery);
+        }
+    }
+
+    void settle(ReceivedJob delivery, Outcome outcome) {
+        settle(delivery, delivery.result(outcome, maxErrorBytes));
+        if (outcome instanceof Outcome.Retry && delivery.partitionOrdered) {
+            order.returned(delivery.partition(), delivery.offset());
+            dispatcher.withdrawSuccessors(delivery).forEach(this::returnForOrder);
+        }
     }
 
     private void returnForOrder(ReceivedJob delivery) {
@@ -170,14 +163,14 @@ final class Settlements {
         if (terms.explicit() && terms.order() != Terms.Order.DELIVERIES) {
             for (ReceivedJob delivery : dispatcher.withdrawWaiting()) {
                 status.returned.incrementAndGet();
-                settle(delivery, new Result(RETURN, null));
+                settle(delivery, Result.RETURN);
             }
         }
     }
 
     /** Gives a job back without an attempt, to come again after the delay. */
     void handBack(ReceivedJob delivery, Duration delay) {
-        settle(delivery, new Result(RETURN + " " + delay.toMillis() + "ms", null));
+        settle(delivery, Result.returnAfter(delay));
     }
 
     /** Before a DISCONNECT: returns the unfinished jobs that finished ones wait behind. */
@@ -197,7 +190,7 @@ final class Settlements {
             }
         }
         dispatcher.abandon(unfinished.subList(0, ahead));
-        unfinished.subList(0, ahead).forEach(each -> settle(each, new Result(RETURN, null)));
+        unfinished.subList(0, ahead).forEach(each -> settle(each, Result.RETURN));
     }
 
     private void settle(ReceivedJob delivery, Result result) {
@@ -206,7 +199,7 @@ final class Settlements {
         }
         if (delivery.settleTopic != null) {
             request(delivery, result);
-        } else if (delivery.packetId != 0 && !result.equals(DONE)) {
+        } else if (delivery.packetId != 0 && !result.equals(Result.DONE)) {
             negative.put(delivery, result);
         }
         forget(delivery);
@@ -274,40 +267,26 @@ final class Settlements {
         return MqttMessageBuilders.pubAck()
                 .packetId(delivery.packetId)
                 .reasonCode((byte) Packets.FAILURE)
-                .properties(withError(result(negativeResult.text()), negativeResult))
+                .properties(properties(negativeResult))
                 .build();
     }
 
     /** The properties that give RotaMQ a result in a PUBACK or DISCONNECT. */
-    static MqttProperties result(String text) {
-        MqttProperties properties = new MqttProperties();
-        properties.add(new MqttProperties.UserProperty(ReceivedJob.SETTLE_PROPERTY, text));
-        return properties;
-    }
-
-    private static MqttProperties withError(MqttProperties properties, Result result) {
-        if (result.error() != null) {
-            properties.add(new MqttProperties.UserProperty("rotamq-error", result.error()));
-        }
+    static MqttProperties properties(Result result) {
+        MqttProperties properties = result.properties();
+        properties.add(new MqttProperties.UserProperty(ReceivedJob.SETTLE_PROPERTY, result.text()));
         return properties;
     }
 
     private void request(ReceivedJob delivery, Result result) {
         String topic = Objects.requireNonNull(delivery.settleTopic);
-        if (result.equals(DONE) && delivery.isBatched()) {
+        if (result.equals(Result.DONE) && delivery.isBatched()) {
             // Nothing follows from the answer, and QoS 1 would pace a batch by Receive Maximum.
-            publishes.sendAtQos0(Packets.publish(0, topic, result.text(), 0, false, 0));
+            publishes.sendAtQos0(result.publish(topic, 0));
             return;
         }
         publishes.send(
-                packetId ->
-                        MqttMessageBuilders.publish()
-                                .messageId(packetId)
-                                .topicName(topic)
-                                .qos(MqttQoS.AT_LEAST_ONCE)
-                                .properties(withError(new MqttProperties(), result))
-                                .payload(Unpooled.wrappedBuffer(result.text().getBytes(UTF_8)))
-                                .build(),
+                packetId -> result.publish(topic, packetId),
                 pubAck -> answered(delivery, result.text(), pubAck));
     }
 }

@@ -13,6 +13,7 @@ import io.rotamq.tools.client.Endpoint;
 import io.rotamq.tools.client.Packets;
 import io.rotamq.worker.position.Progress;
 import io.rotamq.worker.store.StoreIdentity;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +44,9 @@ final class Subscription {
     private final @Nullable JobDatabase database;
     private final boolean persistent;
     private final boolean offersExplicit;
+
+    /** What the broker has said of the group, in a SUBACK or since. */
+    private final Map<String, String> description = new HashMap<>();
 
     private String filter;
     private @Nullable Terms terms;
@@ -217,7 +221,9 @@ final class Subscription {
             if (before == null && ignoresChoice(subAck)) {
                 return false;
             }
-            terms = Terms.of(subAck, askedForExplicit, persistent);
+            description.clear();
+            description.putAll(Packets.userProperties(subAck));
+            terms = Terms.of(description, askedForExplicit, persistent);
             fallback = askedForExplicit ? null : fallback;
         } else {
             // After a refused repeat the running jobs go on; a revoked runner is disconnected
@@ -225,6 +231,16 @@ final class Subscription {
             return before != null;
         }
         return true;
+    }
+
+    /** Takes the lines of an answer to a heartbeat, and returns the terms that then hold. */
+    Terms described(Map<String, String> lines) {
+        description.putAll(lines);
+        terms = Terms.of(description, true, persistent);
+        if (lines.containsKey("revoked")) {
+            refresh(); // which tells the reason, and succeeds once the access is back
+        }
+        return terms;
     }
 
     private void reportAccess(MqttMessage repeat) {

@@ -33,7 +33,10 @@ record Terms(
     }
 
     static Terms of(MqttMessage subAck, boolean explicit, boolean persistent) {
-        Map<String, String> group = Packets.userProperties(subAck);
+        return of(Packets.userProperties(subAck), explicit, persistent);
+    }
+
+    static Terms of(Map<String, String> group, boolean explicit, boolean persistent) {
         return new Terms(
                 explicit,
                 persistent,

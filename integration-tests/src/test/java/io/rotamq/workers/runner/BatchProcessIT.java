@@ -33,7 +33,9 @@ class BatchProcessIT {
         workspace = new Workspace(directory);
         broker =
                 TestBroker.durable(directory.resolve("data"), "admin.enabled=true", "admin.port=0");
-        pool = new Pool(broker, Pool.Kind.PLAIN).create("--type=failover", "--max-inflight=1000");
+        pool =
+                new Pool(broker, Pool.Kind.PLAIN)
+                        .create("--type=failover", "--max-inflight=1000", "--lease=5s");
     }
 
     @Test

@@ -372,8 +372,8 @@ class DurableGroupIT {
     }
 
     @Test
-    void aLostConnectionStopsTheCommandBeforeItsJobRunsAgain() {
-        declare();
+    void withoutALeaseALostConnectionStopsTheCommandBeforeItsJobRunsAgain() {
+        declare("--lease", "0");
         Path out = directory.resolve("out");
         publish("a", "job");
         String script =

@@ -49,7 +49,7 @@ class OperatorViewIT {
         try (var _ = work("--", "sh", "-c", "echo $JOB_ATTEMPT >>\"$0\"", out)) {
             awaitNoLag();
         }
-        assertThat(out).as("delivered again in spite of max-attempts").hasContent("1\n2");
+        assertThat(out).as("delivered again in spite of max-attempts").hasContent("1\n1");
     }
 
     @Test

@@ -72,6 +72,8 @@ public final class KillTrial implements AutoCloseable {
                         stream,
                         "--ack-timeout",
                         "30s",
+                        "--lease",
+                        "5s",
                         "--affinity",
                         affinity.name().toLowerCase(Locale.ROOT));
         publisher = brokers.broker().client(ConnectPacket.v5(Fresh.id()).keepAlive(0));

@@ -94,17 +94,29 @@ public final class Connection {
                 loop,
                 endpoint,
                 listener,
+                CONNECT_TIMEOUT_MILLIS,
                 pipeline -> pipeline.addLast(new MqttDecoder(MAX_PACKET_BYTES)));
     }
 
-    /** The same for a worker, which takes many jobs, and larger ones. */
+    /**
+     * The same for a worker, which takes many jobs, and larger ones.
+     *
+     * @param patienceMillis shortens the wait for the connection, unless it is 0
+     */
     public static Connection open(
-            EventLoopGroup loop, Endpoint endpoint, int maxPacketBytes, Listener listener)
+            EventLoopGroup loop,
+            Endpoint endpoint,
+            int maxPacketBytes,
+            long patienceMillis,
+            Listener listener)
             throws IOException {
         return open(
                 loop,
                 endpoint,
                 listener,
+                patienceMillis > 0
+                        ? (int) Math.min(patienceMillis, CONNECT_TIMEOUT_MILLIS)
+                        : CONNECT_TIMEOUT_MILLIS,
                 pipeline ->
                         pipeline.addLast(
                                 new PacketFramer(maxPacketBytes + MAX_FIXED_HEADER_BYTES, true),
@@ -116,6 +128,7 @@ public final class Connection {
             EventLoopGroup loop,
             Endpoint endpoint,
             Listener listener,
+            int timeoutMillis,
             Consumer<ChannelPipeline> decoders)
             throws IOException {
         BrokerAddress address = endpoint.address();
@@ -126,6 +139,7 @@ public final class Connection {
                                         MqttEncoder.INSTANCE, new Inbound(listener, "MQTT 5")));
         ChannelFuture connected =
                 bootstrap(loop, endpoint, listener, handlers)
+                        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMillis)
                         .connect(address.host(), address.port())
                         .awaitUninterruptibly();
         if (!connected.isSuccess()) {

@@ -1,0 +1,281 @@
+package io.rotamq.runner;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.rotamq.runner.handler.Outcome;
+import io.rotamq.runner.lease.Answer;
+import io.rotamq.runner.lease.Lease;
+import io.rotamq.runner.lease.Result;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The jobs that the runner holds under its lease, from their delivery to their result. Those that
+ * run outlive the connection that they came on. Used on the event loop only.
+ */
+final class LeasedJobs implements ReceivedJob.Owner, Lease.Holder {
+    /** How long a stopping runner waits for the broker to save its last results. */
+    private static final long SAVE_SECONDS = 5;
+
+    private static final Duration FULL_DELAY = Duration.ofSeconds(1);
+
+    final Lease lease;
+
+    private final EventLoop loop;
+    private final Dispatcher dispatcher;
+    private final WorkStatus status;
+    private final Runnable onProgress;
+    private final Map<String, ReceivedJob> byName = new LinkedHashMap<>();
+
+    /** The jobs that have ended, and whose reply awaits its PUBACK. */
+    private final Map<ReceivedJob, Outcome> replying = new LinkedHashMap<>();
+
+    /** Null while the runner is not connected. */
+    private @Nullable Accepted connection;
+
+    private int maxAttempts;
+    private int maxErrorBytes = ErrorText.MAX_BYTES;
+    private int unansweredConnects;
+    private boolean awaitsSaving;
+    private boolean savingTimedOut;
+
+    /** Any thread may read it. 0 unless jobs depend on a quick reconnect. */
+    volatile long patienceMillis;
+
+    /**
+     * @param onProgress called when {@link #isFinished} may have changed by itself
+     */
+    LeasedJobs(EventLoop loop, Dispatcher dispatcher, WorkStatus status, Runnable onProgress) {
+        this.loop = loop;
+        this.dispatcher = dispatcher;
+        this.status = status;
+        this.onProgress = onProgress;
+        lease = new Lease(loop, this);
+    }
+
+    /** Returns whether the connection's jobs are under the lease from now on. */
+    boolean joined(Accepted accepted, Lease.Link link, boolean first) {
+        boolean durable = Objects.requireNonNull(accepted.subscription().terms()).explicit();
+        if (durable && accepted.leases()) {
+            claim(accepted, link);
+            return true;
+        }
+        if (accepted.leases()) {
+            lease.claimNothing(link);
+        } else if (durable && first) {
+            status.log("the broker offers no leases before 2.0, so jobs end with their connection");
+        }
+        return false;
+    }
+
+    private void claim(Accepted accepted, Lease.Link link) {
+        dropWaiting();
+        connection = accepted;
+        patienceMillis = 0;
+        maxErrorBytes = accepted.settlements().maxErrorBytes;
+        lease.claim(link);
+        List.copyOf(replying.keySet()).forEach(this::reply);
+    }
+
+    void disconnected() {
+        connection = null;
+        lease.disconnected();
+        dropWaiting();
+        patienceMillis = byName.isEmpty() ? 0 : lease.patienceMillis();
+    }
+
+    /** A claim names only what runs, and the broker takes the rest back without being told. */
+    private void dropWaiting() {
+        List<ReceivedJob> waiting = jobs().filter(this::isWaiting).toList();
+        waiting.forEach(each -> byName.remove(each.settleTopic));
+        dispatcher.abandon(waiting);
+    }
+
+    void received(ReceivedJob job) {
+        byName.put(Objects.requireNonNull(job.settleTopic), job);
+        Objects.requireNonNull(connection).settlements().holdPubAck(job);
+        if (dispatcher.isFull() && lease.isRunningOut()) {
+            // It was read only to get at the answer behind it.
+            status.returned.incrementAndGet();
+            handBack(job, FULL_DELAY);
+        } else {
+            dispatcher.submit(job);
+        }
+    }
+
+    void answerArrived(MqttPublishMessage answer) {
+        lease.received(answer);
+        dispatcher.startJobs();
+    }
+
+    /** For a stopping runner: whether nothing is left that it would need a broker for. */
+    boolean isFinished() {
+        if (jobs().anyMatch(each -> !isWaiting(each))) {
+            return false;
+        }
+        if (lease.confirmSaved() || savingTimedOut) {
+            return true;
+        }
+        if (!awaitsSaving) {
+            awaitsSaving = true;
+            loop.schedule(this::giveUpSaving, SAVE_SECONDS, SECONDS);
+        }
+        return false;
+    }
+
+    private void giveUpSaving() {
+        savingTimedOut = true;
+        if (!lease.confirmSaved()) {
+            status.log("the broker has not confirmed the last results; those jobs may run again");
+        }
+        onProgress.run();
+    }
+
+    @Override
+    public void listRunning(BiConsumer<String, Boolean> each) {
+        byName.forEach(
+                (name, job) -> {
+                    if (!isWaiting(job)) {
+                        each.accept(name, job.run != null && (job.released || job.run.timedOut));
+                    }
+                });
+    }
+
+    @Override
+    public void expired() {
+        stopRunning("the lease has run out");
+    }
+
+    /** The runner has given up on a CONNECT, which may still reach the broker. */
+    void connectUnanswered() {
+        unansweredConnects++;
+    }
+
+    /** Stops the jobs, unless the other client may be a late CONNECT of this runner. */
+    boolean yieldToTakeover() {
+        if (unansweredConnects > 0) {
+            unansweredConnects--;
+            return false;
+        }
+        stopRunning("another client has taken over");
+        return true;
+    }
+
+    private void stopRunning(String cause) {
+        List<ReceivedJob> running =
+                jobs().filter(each -> each.run != null && !each.released).toList();
+        if (!running.isEmpty()) {
+            status.log(cause + "; jobs told to stop: " + running.size());
+            dispatcher.abandon(running);
+        }
+    }
+
+    @Override
+    public void answered(Answer answer) {
+        Accepted accepted = Objects.requireNonNull(connection);
+        maxAttempts = accepted.subscription().described(answer.values()).maxAttempts();
+        for (ReceivedJob job :
+                named(Stream.concat(answer.stop().stream(), answer.recall().stream()))) {
+            if (isWaiting(job)) {
+                dispatcher.withdraw(job);
+                report(job, Result.RETURN);
+            } else if (job.run != null
+                    && !job.released
+                    && answer.stop().contains(job.settleTopic)) {
+                status.refusedSettlements.incrementAndGet();
+                status.log("the broker has taken back " + job);
+                dispatcher.abandon(List.of(job));
+            }
+        }
+    }
+
+    private List<ReceivedJob> named(Stream<String> names) {
+        return names.distinct().filter(byName::containsKey).map(byName::get).toList();
+    }
+
+    @Override
+    public boolean mayStart() {
+        return lease.mayBegin();
+    }
+
+    @Override
+    public int maxAttempts() {
+        return maxAttempts;
+    }
+
+    @Override
+    public void ended(ReceivedJob job, Outcome outcome) {
+        if (job.needsReply(outcome)) {
+            replying.put(job, outcome);
+            reply(job);
+        } else {
+            settle(job, outcome);
+        }
+    }
+
+    private void reply(ReceivedJob job) {
+        if (connection != null) {
+            Outcome outcome = Objects.requireNonNull(replying.get(job));
+            connection.replies().reply(job, outcome, result -> settle(job, result));
+        }
+    }
+
+    private void settle(ReceivedJob job, Outcome outcome) {
+        replying.remove(job);
+        report(job, job.result(outcome, maxErrorBytes));
+        if (outcome instanceof Outcome.Retry) {
+            keepOrder(job);
+        }
+    }
+
+    @Override
+    public void handBack(ReceivedJob job, Duration delay) {
+        report(job, Result.returnAfter(delay));
+        keepOrder(job);
+    }
+
+    @Override
+    public void stopped(ReceivedJob job, @Nullable Outcome outcome) {
+        if (!byName.containsKey(job.settleTopic)) {
+            return;
+        }
+        if (outcome instanceof Outcome.Done) {
+            // Such as a request, which cannot be stopped. The broker may still spare it a repeat.
+            ended(job, outcome);
+        } else {
+            report(job, Result.RETURN);
+            keepOrder(job);
+        }
+    }
+
+    private void keepOrder(ReceivedJob unfinished) {
+        if (unfinished.partitionOrdered) {
+            lease.awaitRecalls();
+        }
+    }
+
+    private void report(ReceivedJob job, Result result) {
+        String name = Objects.requireNonNull(job.settleTopic);
+        byName.remove(name);
+        lease.report(name, result);
+        if (connection != null) {
+            connection.settlements().releasePubAck(job);
+        }
+    }
+
+    private Stream<ReceivedJob> jobs() {
+        return byName.values().stream();
+    }
+
+    private boolean isWaiting(ReceivedJob job) {
+        return job.run == null && !replying.containsKey(job);
+    }
+}
