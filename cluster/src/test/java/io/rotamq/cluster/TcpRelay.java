@@ -19,12 +19,14 @@ public final class TcpRelay implements AutoCloseable {
     private final ServerSocket listening;
     private final int target;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+    private final Set<Socket> serverSides = ConcurrentHashMap.newKeySet();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition flowing = lock.newCondition();
     private final Semaphore refusals = new Semaphore(0);
     private final Semaphore lostAnswers = new Semaphore(0);
     private boolean held;
     private volatile boolean refusing;
+    private volatile boolean hidesEnds;
 
     private TcpRelay(int target) throws IOException {
         this.target = target;
@@ -62,6 +64,7 @@ public final class TcpRelay implements AutoCloseable {
                     server.setTcpNoDelay(true);
                     open.add(client);
                     open.add(server);
+                    serverSides.add(server);
                     Thread.ofVirtual().start(() -> pump(client, server));
                     Thread.ofVirtual().start(() -> pump(server, client));
                 }
@@ -73,8 +76,7 @@ public final class TcpRelay implements AutoCloseable {
 
     private void pump(Socket from, Socket to) {
         byte[] buffer = new byte[1 << 16];
-        try (from;
-                to) {
+        try {
             int length = from.getInputStream().read(buffer);
             while (length >= 0) {
                 awaitFlow();
@@ -84,8 +86,21 @@ public final class TcpRelay implements AutoCloseable {
         } catch (IOException e) {
             // The other side sees its connection end.
         } finally {
-            open.remove(from);
-            open.remove(to);
+            if (hidesEnds) {
+                awaitFlow();
+            }
+            close(from);
+            close(to);
+        }
+    }
+
+    private void close(Socket socket) {
+        open.remove(socket);
+        serverSides.remove(socket);
+        try {
+            socket.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -112,13 +127,14 @@ public final class TcpRelay implements AutoCloseable {
 
     /** Breaks all connections; new ones are taken. */
     public void cut() {
-        for (Socket each : open) {
-            try {
-                each.close();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
+        open.forEach(this::close);
+    }
+
+    /** Holds, and ends the connections for the server only, as a NAT that has forgotten them. */
+    public void cutServerSides() {
+        hidesEnds = true;
+        hold(true);
+        serverSides.forEach(this::close);
     }
 
     /** Takes no new connections while this holds, and breaks those there are. */

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -61,11 +62,22 @@ final class ContractGroup implements AutoCloseable {
     }
 
     ContractWorker start(WorkerKind kind, String... options) throws IOException {
-        String brokers = String.join(",", ports.stream().map(port -> "127.0.0.1:" + port).toList());
-        workers.add(
-                new ContractWorker(
-                        kind, directory, name, Commands.of("broker=" + brokers, List.of(options))));
+        workers.add(new ContractWorker(kind, directory, name, withBrokers(options)));
         return workers.getLast();
+    }
+
+    /** Starts another worker that shares the first one's events, and waits until it has joined. */
+    ContractWorker startPeer(String... options) throws IOException {
+        workers.add(workers.getFirst().startPeer(name, withBrokers(options)));
+        workers.getLast().awaitJoins(1);
+        return workers.getLast();
+    }
+
+    private List<String> withBrokers(String... options) {
+        String brokers = String.join(",", ports.stream().map(port -> "127.0.0.1:" + port).toList());
+        return Stream.of(options).anyMatch(each -> each.startsWith("broker="))
+                ? List.of(options)
+                : Commands.of("broker=" + brokers, List.of(options));
     }
 
     /** The unfinished jobs, as text. */

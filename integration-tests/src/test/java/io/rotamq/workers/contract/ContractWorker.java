@@ -1,5 +1,7 @@
 package io.rotamq.workers.contract;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.testkit.TestCluster;
@@ -12,21 +14,38 @@ import java.util.List;
 /** The process of one {@link WorkerKind}, in a directory of its own. */
 final class ContractWorker implements AutoCloseable {
     final Child process;
+    private final WorkerKind kind;
     private final Path directory;
 
     ContractWorker(WorkerKind kind, Path parent, String group, List<String> options)
             throws IOException {
-        directory = Files.createTempDirectory(parent, kind.name());
-        Files.createFile(directory.resolve("events"));
+        this(kind, group, options, Files.createTempDirectory(parent, kind.name()));
+    }
+
+    private ContractWorker(WorkerKind kind, String group, List<String> options, Path directory)
+            throws IOException {
+        this.kind = kind;
+        this.directory = directory;
+        Files.writeString(directory.resolve("events"), "", CREATE, APPEND);
         ProcessBuilder command =
                 kind.command(directory, group, options).directory(directory.toFile());
         command.environment().remove("ROTAMQ_CONTEXT");
-        command.environment().put("XDG_CONFIG_HOME", parent.toString());
-        process = new Child(command, directory.resolve("log"));
+        command.environment().put("XDG_CONFIG_HOME", directory.getParent().toString());
+        process = new Child(command, Files.createTempFile(directory, "log", ""));
+    }
+
+    /** Starts another in the same directory, so that the events show who was first. */
+    ContractWorker startPeer(String group, List<String> options) throws IOException {
+        return new ContractWorker(kind, group, options, directory);
     }
 
     List<String> events() throws IOException {
         return Files.readAllLines(directory.resolve("events"));
+    }
+
+    /** The events without the numbers of attempts. */
+    List<String> steps() throws IOException {
+        return events().stream().map(each -> each.replaceAll(" \\d+$", "")).toList();
     }
 
     void await(String... events) {
@@ -36,6 +55,13 @@ final class ContractWorker implements AutoCloseable {
 
     void awaitLog(String text) {
         process.await("'" + text + "' in " + directory, () -> process.output().contains(text));
+    }
+
+    /** Waits until it has joined its group so many times. */
+    void awaitJoins(int times) {
+        process.await(
+                times + " joins in " + directory,
+                () -> process.output().split("working on ", -1).length > times);
     }
 
     /** Lets a job end that waits for this. */

@@ -14,6 +14,7 @@ final class LateSubackProxy implements AutoCloseable {
     private final ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
     private volatile boolean subscribed;
+    private volatile boolean holding;
 
     LateSubackProxy(int target) throws IOException {
         Thread.ofVirtual().start(() -> serve(target));
@@ -21,6 +22,10 @@ final class LateSubackProxy implements AutoCloseable {
 
     int port() {
         return server.getLocalPort();
+    }
+
+    boolean holdsSuback() {
+        return holding;
     }
 
     void release() {
@@ -39,6 +44,7 @@ final class LateSubackProxy implements AutoCloseable {
 
     private void hold() {
         if (subscribed) {
+            holding = true;
             released.join();
         }
     }

@@ -2,120 +2,111 @@ package io.rotamq.workers.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.BrokerProcess;
-import io.rotamq.testkit.ClusterNode;
+import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.process.FreePort;
-import io.rotamq.workers.trial.TrialBrokers;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The runner and the packages when their broker goes away. They share each outage, which is slow.
- */
+/** The runner and the packages when their standalone broker goes away. */
 class OutageContractIT {
-    private final Map<WorkerKind, ContractGroup> groups = new EnumMap<>(WorkerKind.class);
-    private final Map<WorkerKind, ContractWorker> workers = new EnumMap<>(WorkerKind.class);
+    private static final int SHORT_JOBS = 120;
 
+    private final int port = FreePort.take();
+    private final int adminPort = FreePort.take();
+
+    @AutoClose private final Pools pools = new Pools();
+    @AutoClose private BrokerProcess broker;
     @TempDir private Path directory;
 
-    @AfterEach
-    void stopWorkers() {
-        groups.values().forEach(ContractGroup::close);
+    private void startBroker() throws IOException {
+        broker =
+                BrokerProcess.start(
+                        directory.resolve("data"),
+                        BrokerProcess.ADMINISTERED,
+                        "storage.sync=os",
+                        "mqtt.port=" + port,
+                        "admin.port=" + adminPort);
     }
 
-    /** Each then runs the job {@code hold}, behind which {@code done} waits. */
-    private void startWorkers(Admin admin, List<Integer> ports, String... options)
-            throws IOException {
-        for (WorkerKind kind : WorkerKind.selected()) {
-            ContractGroup group = new ContractGroup(admin, directory, ports);
-            groups.put(kind, group);
-            group.publish("a", "hold", "done");
-        }
-        for (WorkerKind kind : WorkerKind.selected()) {
-            workers.put(kind, groups.get(kind).start(kind, options));
-        }
-        workers.values().forEach(each -> each.await("start hold 1"));
+    private void startHolding(List<Integer> ports, String... options) throws IOException {
+        startBroker();
+        pools.start(broker.admin(), directory, ports, options);
+        pools.each((group, _) -> group.publish("a", "hold", "done"));
+        pools.each((_, worker) -> worker.await("start hold 1"));
     }
 
-    private void assertEachRepeatsTheJobAndGoesOn() throws IOException {
-        for (ContractWorker worker : workers.values()) {
-            worker.await("end done");
-            assertThat(worker.events())
-                    .map(each -> each.replaceAll(" \\d+$", ""))
-                    .containsSubsequence(
-                            "start hold", "cancelled hold", "start hold", "end hold", "start done");
-        }
-    }
-
-    private void releaseOnceCancelled() throws IOException {
-        for (ContractWorker worker : workers.values()) {
-            worker.await("cancelled hold");
-            worker.awaitLog("trying again");
-            worker.release("hold");
-        }
-    }
-
-    @Test
-    void stopsItsJobsWhenTheBrokerIsKilledAndReconnectsPastADeadAddress() throws IOException {
-        int port = FreePort.take();
-        String[] settings = {BrokerProcess.ADMINISTERED, "mqtt.port=" + port};
-        try (BrokerProcess broker = BrokerProcess.start(directory.resolve("data"), settings)) {
-            startWorkers(broker.admin(), List.of(FreePort.take(), port));
-            broker.kill();
-        }
-        releaseOnceCancelled();
-
-        try (BrokerProcess _ = BrokerProcess.start(directory.resolve("data"), settings)) {
-            assertEachRepeatsTheJobAndGoesOn();
-            stopWorkers();
-        }
-    }
-
-    @Test
-    void stopsItsJobsWhenTheConnectionFreezes() throws IOException {
-        try (BrokerProcess broker =
-                BrokerProcess.start(directory.resolve("data"), BrokerProcess.ADMINISTERED)) {
-            startWorkers(broker.admin(), List.of(broker.port()), "keep-alive=3");
-
-            broker.signal("STOP");
-            releaseOnceCancelled();
-            broker.signal("CONT");
-
-            assertEachRepeatsTheJobAndGoesOn();
-            stopWorkers();
-        }
-    }
-
-    @Test
-    void finishesItsJobOnANodeThatDrainsAndMovesToAnother() throws IOException {
-        try (TrialBrokers cluster = TrialBrokers.cluster(directory)) {
-            ClusterNode drained = cluster.node("n1");
-            ClusterNode other = cluster.node("n0");
-            startWorkers(other.admin(), List.of(drained.port(), other.port()));
-
-            groups.get(WorkerKind.selected().getFirst())
-                    .run("cluster", "drain", drained.name, "--delay=0s", "--no-wait");
-            for (ContractWorker worker : workers.values()) {
-                worker.release("hold");
+    /** They wait behind {@code hold-gate}, so that all workers can begin them together. */
+    private void publishShortJobs(ContractGroup group) {
+        group.publish("b", "hold-gate");
+        try (RawClient device = RawClient.connect(port)) {
+            device.connect(ConnectPacket.v5(""));
+            for (int i = 0; i < SHORT_JOBS; i++) {
+                device.publish(group.name + "/b", "sleep-20-" + i, 1);
             }
-
-            for (WorkerKind kind : WorkerKind.selected()) {
-                ContractWorker worker = workers.get(kind);
-                worker.awaitLog("at 127.0.0.1:" + other.port() + " as");
-                groups.get(kind).publish("a", "done-last");
-                worker.await("end done-last");
-                assertThat(worker.events())
-                        .containsSubsequence("end hold", "end done", "end done-last")
-                        .doesNotContain("cancelled hold");
-            }
-            stopWorkers();
         }
+    }
+
+    @Test
+    void everyJobBeginsOnceThroughARestartAndAKillOfTheBroker() throws IOException {
+        startHolding(
+                List.of(FreePort.take(), port), "--lease=2m", "--affinity=none", "concurrency=4");
+
+        assertThat(broker.stop()).isZero();
+        startBroker();
+        pools.each((_, worker) -> worker.awaitJoins(2));
+        // Short jobs leave results behind that the broker has read, and not saved.
+        pools.each((group, _) -> publishShortJobs(group));
+        pools.each((_, worker) -> worker.release("hold-gate"));
+        pools.each((_, worker) -> worker.await("end sleep-20-10"));
+        broker.kill();
+        startBroker();
+        pools.each((_, worker) -> worker.awaitJoins(3));
+        pools.each((_, worker) -> worker.release("hold"));
+
+        pools.each(
+                (group, worker) -> {
+                    group.awaitEmpty();
+                    assertThat(worker.events())
+                            .hasSize(2 * (SHORT_JOBS + 3))
+                            .containsSubsequence("end hold", "start done 1", "end done")
+                            .containsSubsequence(
+                                    IntStream.range(0, SHORT_JOBS)
+                                            .mapToObj(i -> "end sleep-20-" + i)
+                                            .toList());
+                });
+    }
+
+    @Test
+    void jobsAreStoppedWhenTheBrokerStandsStillForTheLease() throws IOException {
+        startHolding(List.of(port), "--lease=5s");
+
+        broker.signal("STOP");
+        pools.each(
+                (_, worker) -> {
+                    worker.await("cancelled hold");
+                    worker.awaitLog("trying again");
+                    worker.release("hold");
+                });
+        broker.signal("CONT");
+
+        pools.each(
+                (_, worker) -> {
+                    worker.await("end done");
+                    assertThat(worker.steps())
+                            .containsExactly(
+                                    "start hold",
+                                    "cancelled hold",
+                                    "start hold",
+                                    "end hold",
+                                    "start done",
+                                    "end done");
+                });
     }
 }

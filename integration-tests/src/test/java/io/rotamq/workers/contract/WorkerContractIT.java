@@ -222,7 +222,7 @@ class WorkerContractIT {
         group.publish("a", "done");
         try (LateSubackProxy proxy = new LateSubackProxy(broker.port())) {
             ContractWorker worker = group.start(kind, "broker=127.0.0.1:" + proxy.port());
-            TestCluster.eventually().until(() -> group.jobs().contains("\"state\":\"running\""));
+            TestCluster.eventually().until(proxy::holdsSuback);
 
             worker.process.signal("TERM");
             worker.awaitLog("stopping");
@@ -376,7 +376,7 @@ class WorkerContractIT {
     @ParameterizedTest
     @MethodSource(PACKAGES)
     void aJobThatDoesNotStopKeepsItsSlotAndItsKey(WorkerKind kind) throws IOException {
-        create();
+        create("--lease=0");
         group.publish("a", "deaf");
         ContractWorker worker = group.start(kind, "concurrency=2", "client-id=" + group.name);
         worker.await("start deaf 1");
