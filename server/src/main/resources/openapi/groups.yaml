@@ -161,6 +161,7 @@ paths:
         - $ref: "#/components/parameters/letter-search"
         - $ref: "#/components/parameters/letter-error"
         - $ref: "#/components/parameters/letter-id"
+        - $ref: "#/components/parameters/letter-max-payload"
       x-answer: {$ref: "#/components/schemas/DeadLetterPage"}
   /api/v1/group/dead-letters/errors:
     get:
@@ -226,6 +227,7 @@ components:
         still have a next-cursor.
       schema: {type: string}
     letter-error: {name: error, in: query, description: Only the letters with this error; one that ends with a colon is a prefix, schema: {type: string}}
+    letter-max-payload: {name: max-payload, in: query, description: Cut each payload to so many bytes, schema: {type: integer, minimum: 0}}
     letter-id: {name: id, in: query, description: "Only this letter, or 404", schema: {type: string}}
     group-share: {name: share, in: query, required: true, schema: {type: string}}
     group-filter: {name: filter, in: query, description: Needed only if several groups have the share name, schema: {type: string}}

@@ -194,7 +194,8 @@ components:
         partition: {type: integer}
         start: {type: integer}
         end: {type: integer}
-        bytes: {type: integer}
+        messages: {type: integer, description: Without the purged ones.}
+        bytes: {type: integer, description: With the purged ones until retention reaches them.}
         leader: {type: string, description: The node that leads the partition. Only in a cluster.}
         slot: {type: integer, description: Only in a cluster.}
     PartitionMove:
@@ -307,6 +308,7 @@ components:
         history: {$ref: "#/components/schemas/FailedAttempts"}
         attempts: {type: integer}
         consumer: {type: string, description: The client of the last attempt.}
+        cut-from-bytes: {type: integer, description: "The size of the whole payload, if max-payload has cut it."}
         topic: {type: string, description: "Of the original, as are the publisher, properties and payload."}
         publisher: {type: string}
         key: {type: string, description: Only if the group was durable.}

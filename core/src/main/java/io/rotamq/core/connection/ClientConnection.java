@@ -10,6 +10,7 @@ import io.rotamq.core.lifecycle.AttachedClient;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.EventType;
@@ -412,7 +413,12 @@ public final class ClientConnection implements AttachedClient {
         disconnect(reasonCode, reason, revoked ? Finish.NOTHING : Finish.EVERYTHING);
     }
 
-    private void disconnect(ReasonCode reasonCode, String reason, Finish finish) {
+    @Override
+    public void revoked(Authenticator.Result.Refused why) {
+        disconnect(why.reasonCode(), why, Finish.NOTHING);
+    }
+
+    private void disconnect(ReasonCode reasonCode, Object reason, Finish finish) {
         inbound.finish(finish);
         boolean planned =
                 reasonCode == ReasonCode.SERVER_SHUTTING_DOWN
@@ -423,8 +429,8 @@ public final class ClientConnection implements AttachedClient {
         if (state != null && reasonCode == ReasonCode.MAXIMUM_CONNECT_TIME) {
             AckHandler.returnWithoutCost(state.session());
         }
-        closeReason = DisconnectReason.of(reasonCode, reason);
-        sendDisconnect(reasonCode, reason);
+        closeReason = DisconnectReason.of(reasonCode, reason.toString());
+        sendDisconnect(reasonCode, reason.toString());
         close();
     }
 

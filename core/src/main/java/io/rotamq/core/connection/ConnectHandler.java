@@ -87,12 +87,12 @@ public final class ConnectHandler {
         if (result == null) {
             result = authenticator.authenticate(connect, info);
         }
-        if (result instanceof Authenticator.Result.Refused(var code, var reason)) {
-            if (code == ReasonCode.SERVER_UNAVAILABLE) {
+        if (result instanceof Authenticator.Result.Refused refused) {
+            if (refused.reasonCode() == ReasonCode.SERVER_UNAVAILABLE) {
                 loop.meter().count(Counter.LOGINS_UNAVAILABLE);
-                refusals.refuseForNow(connect, client, reason);
+                refusals.refuseForNow(connect, client, refused.reason());
             } else {
-                refusals.refuse(connect, client, code, reason);
+                refusals.refuse(connect, client, refused);
             }
             return;
         }
@@ -101,8 +101,7 @@ public final class ConnectHandler {
                         identify(connect, (Authenticator.Result.Accepted) result, info));
         Authenticator.Result.Refused restriction = restriction(identity);
         if (restriction != null) {
-            refusals.refuse(
-                    connect, client, identity, restriction.reasonCode(), restriction.reason());
+            refusals.refuse(connect, client, identity, restriction);
             return;
         }
         if (directory.isDraining() && !identity.isInternal()) {
@@ -162,10 +161,9 @@ public final class ConnectHandler {
         if (client.isClosed()) {
             return;
         }
-        String revocation = login.revocation(authenticator);
+        Authenticator.Result.Refused revocation = login.revocation(authenticator);
         if (revocation != null) {
-            refusals.refuse(
-                    connect, client, login.identity(), ReasonCode.NOT_AUTHORIZED, revocation);
+            refusals.refuse(connect, client, login.identity(), revocation);
         } else if (answer.failed() && answer.decision() instanceof Decision.Denied(var reason)) {
             refusals.refuseForNow(connect, client, login.identity(), "the will: " + reason);
         } else {
@@ -193,8 +191,7 @@ public final class ConnectHandler {
         if (will != null
                 && denial != null
                 && !TopicPermissions.isBridgeState(identity, will.topic())) {
-            refusals.refuse(
-                    connect, client, identity, ReasonCode.NOT_AUTHORIZED, "the will: " + denial);
+            refusals.refuseWill(connect, client, identity, denial);
             return;
         }
         Connect admitted = withWill(connect, identity, denial == null ? will : null);
@@ -259,11 +256,11 @@ public final class ConnectHandler {
                         if (client.isClosed()) {
                             return;
                         }
-                        String revocation = login.revocation(authenticator);
+                        Authenticator.Result.Refused revocation = login.revocation(authenticator);
                         if (revocation == null) {
                             open(connect, login, client, true);
                         } else {
-                            refusals.refuse(connect, client, ReasonCode.NOT_AUTHORIZED, revocation);
+                            refusals.refuse(connect, client, revocation);
                         }
                     }
 

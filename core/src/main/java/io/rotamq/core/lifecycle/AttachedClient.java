@@ -1,6 +1,7 @@
 package io.rotamq.core.lifecycle;
 
 import io.rotamq.core.client.Traffic;
+import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.ratelimit.RateStatus;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.ProtocolVersion;
@@ -18,6 +19,11 @@ public interface AttachedClient {
 
     /** Closes the connection, telling an MQTT 5 client why. */
     void disconnect(ReasonCode reasonCode, String reason);
+
+    /** Closes the connection because its login is no longer valid. */
+    default void revoked(Authenticator.Result.Refused why) {
+        disconnect(why.reasonCode(), why.reason());
+    }
 
     /** Holds the cursors of per-publisher strategies; null once the connection has closed. */
     default @Nullable Publisher publisher() {

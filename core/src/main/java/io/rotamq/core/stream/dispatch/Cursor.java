@@ -10,6 +10,7 @@ import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.parking.UnfinishedOffsets;
 import io.rotamq.core.stream.progress.PartitionProgress;
+import io.rotamq.core.stream.seek.ReplayedRange;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -63,6 +64,8 @@ final class Cursor implements PartitionProgress.Position {
      * although a crash may have lost that.
      */
     private final Map<String, Long> finishedBefore = new HashMap<>();
+
+    ReplayedRange replayed = ReplayedRange.NONE;
 
     /** The first offset that was never read. */
     private long next;
@@ -384,15 +387,20 @@ final class Cursor implements PartitionProgress.Position {
 
     byte[] encode() {
         byte[] leased = leases.encode();
+        boolean replaying = position() < replayed.to();
         ByteBuffer out =
                 ByteBuffer.allocate(
                         1
                                 + leased.length
                                 + Long.BYTES
+                                + (replaying ? ReplayedRange.BYTES : 0)
                                 + unacknowledged.encodedSize()
                                 + (attempts.size() + handedOver.size()) * 2 * Long.BYTES);
         unacknowledged.writeTo(
                 out.put(leased.length == 0 ? VERSION : WITH_LEASES).put(leased).putLong(next));
+        if (replaying) {
+            replayed.writeTo(out);
+        }
         attempts.forEach(
                 (offset, each) ->
                         out.putLong(offset).putInt(each.deliveries()).putInt(each.failures()));
@@ -415,6 +423,9 @@ final class Cursor implements PartitionProgress.Position {
         }
         Cursor cursor = new Cursor(in.getLong(), leases);
         cursor.unacknowledged.readFrom(in);
+        if (in.hasRemaining() && ReplayedRange.isNextIn(in)) {
+            cursor.replayed = ReplayedRange.readFrom(in);
+        }
         while (in.hasRemaining()) {
             long offset = in.getLong();
             Attempts ended = new Attempts(in.getInt(), in.getInt());

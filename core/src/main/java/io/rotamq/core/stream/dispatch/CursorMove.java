@@ -6,6 +6,7 @@ import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.seek.DroppedJobs;
+import io.rotamq.core.stream.seek.ReplayedRange;
 import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.core.stream.seek.SeekResult;
 import java.util.Optional;
@@ -81,8 +82,15 @@ record CursorMove(PartitionReader reader, long offset, SeekResult missing) {
         return count;
     }
 
-    /** Notes which jobs a seek has dropped, once its reader has been replaced. */
-    void remember(long from, Callback<Long> then) {
+    /** Stores a seek, once its reader has been replaced by this one. */
+    void save(PartitionReader moved, Callback<Long> then) {
+        long from = moved.cursor.next();
+        moved.cursor.replayed = new ReplayedRange(from, moved.partition.end());
+        moved.save(then.after(_ -> remember(from, then)));
+    }
+
+    /** Notes which jobs a seek has dropped. */
+    private void remember(long from, Callback<Long> then) {
         DroppedJobs dropped = reader.dropped;
         Cursor cursor = reader.cursor;
         long unread = cursor.next();

@@ -229,7 +229,7 @@ public final class DurableSubscription {
                     done.after(_ -> move.reader().dropped.removeFrom(next, done)));
         } else {
             context.drop(SubscriptionCounter.PURGED, DropReason.PURGED, result.dropped());
-            restart(move.reader(), move.offset()).save(done.after(_ -> move.remember(next, done)));
+            move.save(restart(move.reader(), move.offset()), done);
         }
     }
 

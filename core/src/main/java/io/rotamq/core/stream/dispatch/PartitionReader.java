@@ -15,6 +15,7 @@ import io.rotamq.core.stream.parking.JobParker;
 import io.rotamq.core.stream.parking.ParkedJobs;
 import io.rotamq.core.stream.progress.PartitionProgress;
 import io.rotamq.core.stream.seek.DroppedJobs;
+import io.rotamq.core.stream.seek.ReplayedRange;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -100,6 +101,7 @@ final class PartitionReader {
             if (record.isFor(definition.id())
                     && definition.filter().matches(record.topic())
                     && !cursor.wasFinished(record)
+                    && !cursor.replayed.repeats(record, partition, context.streamId())
                     && !dropIfExpired(record)) {
                 return record;
             }
@@ -416,6 +418,7 @@ final class PartitionReader {
                         _ -> {
                             parked.close();
                             cursor.unreadFrom(offset);
+                            cursor.replayed = new ReplayedRange(offset, partition.end());
                             partition
                                     .log()
                                     .saveCursor(

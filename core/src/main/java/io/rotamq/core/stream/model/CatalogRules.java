@@ -65,6 +65,21 @@ final class CatalogRules {
                 throw invalid(stream, subscription.group() + " is declared twice");
             }
             checkSubscription(stream, subscription);
+            checkAffinity(stream, subscription, old);
+        }
+    }
+
+    /** A group of another type may keep its affinity, for when it is key_shared again. */
+    private static void checkAffinity(
+            StreamDefinition stream, SubscriptionDefinition group, @Nullable StreamDefinition old)
+            throws StreamException {
+        boolean kept =
+                old != null
+                        && old.subscription(group.group())
+                                .filter(each -> each.get(GroupOption.AFFINITY) == KeyAffinity.NONE)
+                                .isPresent();
+        if (!kept && !group.equals(group.withoutUnusedAffinity())) {
+            throw invalid(stream, group.group() + ": " + group.type().refusalOfAffinity());
         }
     }
 
@@ -115,12 +130,6 @@ final class CatalogRules {
                             + " would miss messages: its filter must lie within one of the stream's"
                             + " topics "
                             + stream.topics());
-        }
-        // A group that is becoming key_shared may have it already, for its later jobs.
-        if (subscription.get(GroupOption.AFFINITY) == KeyAffinity.NONE
-                && !subscription.usesAnyFreeWorker()
-                && !subscription.changed().usesAnyFreeWorker()) {
-            throw invalid(stream, group + ": " + subscription.type().refusalOfAffinity());
         }
         TopicName deadLetters = subscription.retry().deadLetterTopic();
 

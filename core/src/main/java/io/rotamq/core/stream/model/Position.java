@@ -62,6 +62,11 @@ public sealed interface Position {
                 : position;
     }
 
+    /** For a request that is carried out at once, in which a time without a date means today. */
+    static Optional<Position> parse(String text, long now) {
+        return parse(text).or(() -> TimeText.today(text.strip(), now));
+    }
+
     /**
      * Like {@link #absolute}, for the position of a cursor. A cursor cannot wait for a time: it
      * would deliver everything that is published until then.

@@ -2,6 +2,7 @@ package io.rotamq.core.stream.model;
 
 import io.rotamq.formats.Numbers;
 import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.ZoneId;
@@ -21,10 +22,12 @@ final class TimeText {
     /** Also keeps the patterns from working on a client's long text. */
     private static final int MAX_LENGTH = 100;
 
+    private static final String CLOCK = "(?<time>[0-9]{1,2}:[0-9:.]+)";
+    private static final String ZONE = " ?(?<zone>[A-Za-z+-][^ ]*)?";
     private static final Pattern TIME =
             Pattern.compile(
-                    "(?<date>[+-]?[0-9]{4,9}-[0-9]{2}-[0-9]{2})"
-                            + "(?:[Tt ](?<time>[0-9]{1,2}:[0-9:.]+))? ?(?<zone>[A-Za-z+-][^ ]*)?");
+                    "(?<date>[+-]?[0-9]{4,9}-[0-9]{2}-[0-9]{2})(?:[Tt ]" + CLOCK + ")?" + ZONE);
+    private static final Pattern TIME_OF_DAY = Pattern.compile(CLOCK + ZONE);
 
     private TimeText() {}
 
@@ -39,6 +42,22 @@ final class TimeText {
             }
             return age(text.replaceFirst("ago$", ""));
         } catch (DateTimeException | ArithmeticException | Numbers.Malformed e) {
+            return Optional.empty();
+        }
+    }
+
+    /** A time without a date, on the day that it is now in that time's zone. */
+    static Optional<Position> today(String text, long now) {
+        Matcher time = TIME_OF_DAY.matcher(text);
+        if (text.length() > MAX_LENGTH || !time.matches()) {
+            return Optional.empty();
+        }
+        try {
+            return parse(
+                    LocalDate.ofInstant(Instant.ofEpochMilli(now), zone(time.group("zone")))
+                            + " "
+                            + text);
+        } catch (DateTimeException e) {
             return Optional.empty();
         }
     }
