@@ -91,6 +91,16 @@ paths:
         required: [items, unreachable]
         properties:
           items: {type: array, items: {$ref: "#/components/schemas/ClientRefusal"}}
+          problems:
+            type: array
+            description: The reasons for which a client was refused five times or more, last within a minute
+            items:
+              type: object
+              required: [client-id, text, fix]
+              properties:
+                client-id: {type: string}
+                text: {type: string}
+                fix: {type: string}
           unreachable: {$ref: "#/components/schemas/Unreachable"}
 components:
   schemas:

@@ -62,6 +62,8 @@ class IssuedCertificatesIT {
             assertThat(broker.run("cert revoke pump").out()).contains("revoked");
 
             lost.expectDisconnect(0x87);
+            assertThat(broker.json("clients refusals").at("/items/0/remedy").asString())
+                    .contains("a new certificate");
             assertThat(broker.run(issue + "/new --validity 7d --json").out())
                     .doesNotContain("PRIVATE KEY");
             broker.restart();

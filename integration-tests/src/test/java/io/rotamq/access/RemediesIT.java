@@ -137,6 +137,51 @@ class RemediesIT {
     }
 
     @Test
+    void aDeniedWillAndABanEachHaveTheirOwn() {
+        broker.login(ConnectPacket.v5("testator").will(WillMessage.of("secret", "gone")));
+        broker.client(ConnectPacket.v5("outlaw"));
+
+        assertThat(broker.run("clients ban client-id outlaw").out())
+                .contains("Clients disconnected: 1.");
+        assertThat(broker.run("clients ban user nobody").out())
+                .contains("Clients disconnected: 0.");
+        broker.login(ConnectPacket.v5("outlaw"));
+
+        awaitRemedy("testator", "not_authorized", "its will's topic");
+        awaitRemedy("outlaw", "not_authorized", "rotamq clients unban");
+        awaitRemedy("outlaw", "banned", "rotamq clients unban");
+    }
+
+    @Test
+    void aClientThatIsDisconnectedAgainAndAgainNeedsAttention() {
+        for (int i = 0; i < 5; i++) {
+            broker.client(ConnectPacket.v5("camera"))
+                    .send(PublishPacket.of("t", "x").payload(new byte[3000]))
+                    .expectDisconnect(0x95);
+        }
+
+        assertThat(broker.run("status").out())
+                .contains(
+                        "client camera: It was disconnected 5 times for packet_too_large",
+                        "Raise limits.max-packet-size");
+    }
+
+    @Test
+    void aWrongAndAMissingPasswordEachHaveTheirOwn(@TempDir Path directory) throws Exception {
+        try (ConfiguredBroker closed = new ConfiguredBroker(directory, "storage.enabled: false")) {
+            closed.run("users add pump --generate");
+
+            closed.login(ConnectPacket.v5("wrong").credentials("pump", "guess"));
+            closed.login(ConnectPacket.v5("nameless"));
+
+            assertThat(refusals(closed, "wrong", "bad_user_name_or_password").toString())
+                    .contains("rotamq users passwd");
+            assertThat(refusals(closed, "nameless", "not_authorized").toString())
+                    .contains("rotamq users add");
+        }
+    }
+
+    @Test
     void namesTheLimitsOfAGroup() {
         broker.client(ConnectPacket.v4("silent")).subscribe("$share/g/job", 1);
         RawClient second = broker.client(ConnectPacket.v5("second"));
@@ -177,9 +222,7 @@ class RemediesIT {
                 .send(SubscribePacket.id(1).filter("the group's filter has changed#\033[2J", 0))
                 .expect(Type.SUBACK);
 
-        assertThat(refusals(broker, "odd\033[2J", "topic_filter_invalid"))
-                .singleElement()
-                .matches(each -> each.path("remedy").isNull());
+        awaitRemedy("odd\033[2J", "topic_filter_invalid", "Correct the client's subscription");
         assertThat(broker.run("clients refusals --search odd").out())
                 .contains("[2J")
                 .doesNotContain("\033");

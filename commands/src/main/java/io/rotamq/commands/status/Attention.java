@@ -30,6 +30,13 @@ final class Attention {
     static List<Problem> of(AdminClient broker) {
         Attention attention = new Attention(broker);
         attention.addCluster(attention.ask("/api/v1/cluster", Map.of()));
+        attention
+                .ask("/api/v1/refusals", Map.of("limit", "1"))
+                .path("problems")
+                .forEach(
+                        problem ->
+                                attention.add(
+                                        "client " + problem.path("client-id").asString(), problem));
         attention.ask("/api/v1/bridges", Map.of()).path("items").forEach(attention::addBridge);
         JsonNode troubled =
                 attention.ask(

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  * @param time of the latest repeat, in milliseconds since the epoch
  * @param clientId empty if the client gave none
  * @param reason the MQTT 5 reason code in snake case or, if there is none, the logged event
+ * @param remedy null unless its cause has one of its own
  */
 public record Refusal(
         long time,
@@ -17,4 +18,5 @@ public record Refusal(
         @Nullable String address,
         String reason,
         String detail,
-        long count) {}
+        long count,
+        @Nullable String remedy) {}

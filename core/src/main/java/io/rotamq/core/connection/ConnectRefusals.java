@@ -2,9 +2,11 @@ package io.rotamq.core.connection;
 
 import io.rotamq.core.client.DisconnectReason;
 import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.Authenticator.Result.Refused;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Identity;
+import io.rotamq.core.port.LoginRemedy;
 import io.rotamq.core.port.Operation;
 import io.rotamq.mqtt.BadConnectException;
 import io.rotamq.mqtt.Connack;
@@ -75,6 +77,23 @@ final class ConnectRefusals {
             String reason) {
         loop.meter().refuse(Operation.CONNECT, code, identity, reason);
         answerRefusal(connect, client, code, reason);
+    }
+
+    void refuse(Connect connect, ClientConnection client, Refused login) {
+        refuse(connect, client, claimed(connect, client), login);
+    }
+
+    void refuse(Connect connect, ClientConnection client, Identity identity, Refused login) {
+        loop.meter().refuse(Operation.CONNECT, login.reasonCode(), identity, login);
+        answerRefusal(connect, client, login.reasonCode(), login.reason());
+    }
+
+    void refuseWill(Connect connect, ClientConnection client, Identity identity, String denial) {
+        refuse(
+                connect,
+                client,
+                identity,
+                Refused.notAuthorized("the will: " + denial, LoginRemedy.WILL));
     }
 
     void refuseWhileDraining(Connect connect, ClientConnection client) {

@@ -24,6 +24,11 @@ record ClientActivity(Map<String, SessionEntry> sessions, RecentRefusals refusal
     @Override
     public void refused(
             Operation operation, EventType event, Identity client, @Nullable Object detail) {
-        refusals.add(clock.wallMillis(), operation, event, client, Objects.toString(detail, ""));
+        refusals.add(
+                clock.wallMillis(),
+                operation,
+                event,
+                client,
+                Objects.requireNonNullElse(detail, ""));
     }
 }

@@ -3,23 +3,24 @@ package io.rotamq.core.lifecycle;
 import io.rotamq.core.access.LoginMethod;
 import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Authenticator;
+import io.rotamq.core.port.Authenticator.Result.Refused;
 import io.rotamq.core.port.Identity;
+import io.rotamq.core.port.LoginRemedy;
 import org.jspecify.annotations.Nullable;
 
 /** An authenticated client, with the version of the credential that it presented. */
 public record Login(Identity identity, long credentialVersion) {
     /** Why the login is no longer valid; null if it is. */
-    public @Nullable String revocation(Authenticator authenticator) {
+    public @Nullable Refused revocation(Authenticator authenticator) {
         if (identity.isInternal()) {
             return null;
         }
-        if (authenticator.reauthenticate(identity)
-                instanceof Authenticator.Result.Refused refused) {
-            return refused.reason();
+        if (authenticator.reauthenticate(identity) instanceof Refused refused) {
+            return Refused.notAuthorized(refused.reason(), refused.remedy());
         }
-        Authenticator.Result.Refused restriction = authenticator.restriction(identity);
+        Refused restriction = authenticator.restriction(identity);
         if (restriction != null) {
-            return restriction.reason();
+            return Refused.notAuthorized(restriction.reason(), restriction.remedy());
         }
         LoginMethod method = identity.grant().method();
         if (method == LoginMethod.CERTIFICATE || method == LoginMethod.HTTP) {
@@ -27,11 +28,15 @@ public record Login(Identity identity, long credentialVersion) {
         }
         AccessToken token = identity.token();
         if (token != null) {
-            return authenticator.trusts(token) ? null : "the token is no longer trusted";
+            return authenticator.trusts(token)
+                    ? null
+                    : Refused.notAuthorized("the token is no longer trusted", LoginRemedy.TOKEN);
         }
         String user = identity.username();
         boolean changed =
                 user != null && authenticator.credentialVersion(user) != credentialVersion;
-        return changed ? "the user's password has changed" : null;
+        return changed
+                ? Refused.notAuthorized("the user's password has changed", LoginRemedy.PASSWORD)
+                : null;
     }
 }

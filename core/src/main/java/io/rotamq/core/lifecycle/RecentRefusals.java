@@ -1,8 +1,10 @@
 package io.rotamq.core.lifecycle;
 
 import io.rotamq.core.client.Refusal;
+import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Identity;
+import io.rotamq.core.port.LoginRemedy;
 import io.rotamq.core.port.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,12 +32,14 @@ public final class RecentRefusals {
     /** Takeovers and keep alive timeouts, of which a fleet has many. */
     private final SequencedMap<String, List<Refusal>> routine = new LinkedHashMap<>();
 
-    void add(long time, Operation operation, EventType event, Identity client, String detail) {
+    void add(long time, Operation operation, EventType event, Identity client, Object detail) {
         Map<String, String> fields = new HashMap<>();
         client.logFields((name, value) -> fields.put(name, shortened(value)));
         String clientId = fields.getOrDefault("client", "");
         String user = fields.get("user");
-        String text = shortened(detail);
+        String text = shortened(detail.toString());
+        LoginRemedy remedy =
+                detail instanceof Authenticator.Result.Refused login ? login.remedy() : null;
         String reason = event.reason().isEmpty() ? event.name() : event.reason();
         List<Refusal> refusals = touch(clientsOf(operation, event), clientId);
         long count = 1;
@@ -59,7 +63,8 @@ public final class RecentRefusals {
                         fields.get("address"),
                         reason,
                         text,
-                        count));
+                        count,
+                        remedy == null ? null : remedy.text()));
         if (refusals.size() > MAX_PER_CLIENT) {
             refusals.removeLast();
         }

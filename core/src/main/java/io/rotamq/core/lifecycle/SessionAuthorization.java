@@ -16,7 +16,6 @@ import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.share.Member;
 import io.rotamq.core.strategy.Roster;
-import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -59,11 +58,11 @@ public final class SessionAuthorization {
         if (entry.client == null) {
             return;
         }
-        String reason =
+        Authenticator.Result.Refused reason =
                 new Login(entry.session().identity(), entry.credentialVersion)
                         .revocation(authenticator);
         if (reason != null) {
-            entry.client.disconnect(ReasonCode.NOT_AUTHORIZED, reason);
+            entry.client.revoked(reason);
         } else {
             entry.client.accessChanged();
         }

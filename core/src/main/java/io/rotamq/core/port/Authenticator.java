@@ -79,6 +79,23 @@ public interface Authenticator {
             }
         }
 
-        record Refused(ReasonCode reasonCode, String reason) implements Result {}
+        /** Without a {@code remedy}, that of the reason code applies. */
+        record Refused(ReasonCode reasonCode, String reason, @Nullable LoginRemedy remedy)
+                implements Result {
+            public Refused(ReasonCode reasonCode, String reason) {
+                this(reasonCode, reason, null);
+            }
+
+            /** With the code that a revoked login and a denied will have, whatever the cause. */
+            public static Refused notAuthorized(String reason, @Nullable LoginRemedy remedy) {
+                return new Refused(ReasonCode.NOT_AUTHORIZED, reason, remedy);
+            }
+
+            /** As the detail of a logged refusal. */
+            @Override
+            public String toString() {
+                return reason;
+            }
+        }
     }
 }

@@ -4,6 +4,7 @@ import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Identity;
+import io.rotamq.core.port.LoginRemedy;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.server.admission.SlowCheck;
@@ -15,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 /** Accepts clients with a valid token, and leaves those without one to the password login. */
 final class JwtAuthenticator implements Authenticator, ConnectPrecheck {
     private static final Result NO_TOKEN =
-            new Result.Refused(ReasonCode.BAD_USER_NAME_OR_PASSWORD, "the password is not a JWT");
+            new Result.Refused(
+                    ReasonCode.BAD_USER_NAME_OR_PASSWORD,
+                    "the password is not a JWT",
+                    LoginRemedy.TOKEN);
 
     private final JwtLogin login;
     private final Authenticator passwords;

@@ -7,6 +7,7 @@ import io.rotamq.core.access.LoginGrant;
 import io.rotamq.core.access.LoginMethod;
 import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Authenticator.Result;
+import io.rotamq.core.port.LoginRemedy;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.security.external.LoginRules;
@@ -57,7 +58,8 @@ final class JwtVerifier {
         }
 
         private static Result refused(String reason) {
-            return new Result.Refused(ReasonCode.BAD_USER_NAME_OR_PASSWORD, reason);
+            return new Result.Refused(
+                    ReasonCode.BAD_USER_NAME_OR_PASSWORD, reason, LoginRemedy.TOKEN);
         }
     }
 

@@ -10,6 +10,7 @@ import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Identity;
+import io.rotamq.core.port.LoginRemedy;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.server.admission.SlowCheck;
@@ -31,9 +32,12 @@ import org.jspecify.annotations.Nullable;
 final class LoginChain implements Authenticator, ConnectPrecheck {
     private static final Result.Refused UNPROVEN =
             new Result.Refused(
-                    ReasonCode.BAD_USER_NAME_OR_PASSWORD, "nothing proves the user name");
+                    ReasonCode.BAD_USER_NAME_OR_PASSWORD,
+                    "nothing proves the user name",
+                    LoginRemedy.NO_USER);
     private static final Result.Refused NO_USER =
-            new Result.Refused(ReasonCode.NOT_AUTHORIZED, "a user name is required");
+            new Result.Refused(
+                    ReasonCode.NOT_AUTHORIZED, "a user name is required", LoginRemedy.NO_USER);
 
     private static final Result NOT_ASKED =
             new Result.Refused(
@@ -181,7 +185,8 @@ final class LoginChain implements Authenticator, ConnectPrecheck {
             return name == null
                     ? new Result.Refused(
                             ReasonCode.NOT_AUTHORIZED,
-                            "the certificate has no usable " + identity.certificate().spelling())
+                            "the certificate has no usable " + identity.certificate().spelling(),
+                            LoginRemedy.CERTIFICATE)
                     : new Result.Accepted(
                             null, new LoginGrant(LoginMethod.CERTIFICATE, name, null, 0));
         }
@@ -243,7 +248,7 @@ final class LoginChain implements Authenticator, ConnectPrecheck {
                         ? null
                         : revocations.refusal(certificate);
         if (revoked != null) {
-            return new Result.Refused(ReasonCode.NOT_AUTHORIZED, revoked);
+            return new Result.Refused(ReasonCode.NOT_AUTHORIZED, revoked, LoginRemedy.CERTIFICATE);
         }
         if (identity.usernameAsClientId() && !client.clientId().equals(client.username())) {
             return NO_USER;
@@ -252,7 +257,8 @@ final class LoginChain implements Authenticator, ConnectPrecheck {
                 ? null
                 : new Result.Refused(
                         ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
-                        "the client identifier must match " + clientIds + " (security.client-id)");
+                        "the client identifier must match " + clientIds + " (security.client-id)",
+                        LoginRemedy.CLIENT_ID);
     }
 
     @Override

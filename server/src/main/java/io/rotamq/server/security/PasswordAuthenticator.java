@@ -4,6 +4,7 @@ import io.rotamq.core.access.LoginGrant;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Identity;
+import io.rotamq.core.port.LoginRemedy;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ReasonCode;
 import org.jspecify.annotations.Nullable;
@@ -15,12 +16,16 @@ import org.jspecify.annotations.Nullable;
 final class PasswordAuthenticator implements Authenticator {
     private static final Result VERIFIED = new Result.Accepted(null, LoginGrant.PASSWORD);
     private static final Result NO_STRANGERS =
-            new Result.Refused(ReasonCode.NOT_AUTHORIZED, "a user name is required");
+            new Result.Refused(
+                    ReasonCode.NOT_AUTHORIZED, "a user name is required", LoginRemedy.NO_USER);
     private static final Result WRONG =
             new Result.Refused(
-                    ReasonCode.BAD_USER_NAME_OR_PASSWORD, "unknown user name or wrong password");
+                    ReasonCode.BAD_USER_NAME_OR_PASSWORD,
+                    "unknown user name or wrong password",
+                    LoginRemedy.PASSWORD);
     private static final Result DELETED =
-            new Result.Refused(ReasonCode.NOT_AUTHORIZED, "the user no longer exists");
+            new Result.Refused(
+                    ReasonCode.NOT_AUTHORIZED, "the user no longer exists", LoginRemedy.NO_USER);
 
     private final @Nullable Passwords users;
     private final boolean acceptsAnonymous;

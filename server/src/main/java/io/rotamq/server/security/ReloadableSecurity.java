@@ -8,6 +8,7 @@ import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Identity;
+import io.rotamq.core.port.LoginRemedy;
 import io.rotamq.core.ratelimit.RateLimit;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ReasonCode;
@@ -251,7 +252,10 @@ public final class ReloadableSecurity
     private Result.@Nullable Refused certificateRefusal(Identity client) {
         PeerCertificate certificate = client.connection().certificate();
         if (certificate != null && IssuedCertificate.isRevoked(certificate, store.records())) {
-            return new Result.Refused(ReasonCode.NOT_AUTHORIZED, "the certificate is revoked");
+            return new Result.Refused(
+                    ReasonCode.NOT_AUTHORIZED,
+                    "the certificate is revoked",
+                    LoginRemedy.CERTIFICATE);
         }
         long until = certificate == null ? Long.MAX_VALUE : certificate.validUntil().getAsLong();
         if (until > SteadyClock.SYSTEM.latestMillis()) {
@@ -261,8 +265,8 @@ public final class ReloadableSecurity
                 ReasonCode.NOT_AUTHORIZED,
                 until == 0
                         ? "the certificate's issuer is no longer in tls.client-ca"
-                        : "the certificate or its issuer expired at "
-                                + Instant.ofEpochMilli(until));
+                        : "the certificate or its issuer expired at " + Instant.ofEpochMilli(until),
+                LoginRemedy.CERTIFICATE);
     }
 
     @Override

@@ -25,6 +25,7 @@ import io.rotamq.core.client.Refusal;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Identity;
+import io.rotamq.server.clock.SteadyClock;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -60,7 +61,10 @@ public final class ClientRoutes implements ApiModule {
 
     record Refused(List<Refusal> items) {}
 
-    record RefusalList(List<ObjectNode> items, List<String> unreachable) {}
+    record RefusalList(
+            List<ObjectNode> items,
+            List<RepeatedRefusals.Problem> problems,
+            List<String> unreachable) {}
 
     record Changed(String clientId, String node, List<String> unreachable) {}
 
@@ -202,9 +206,14 @@ public final class ClientRoutes implements ApiModule {
         PageRequest page = PageRequest.of(request);
         String operation =
                 request.choice("operation", "all", "connect", "subscribe", "publish", "connection");
-        Answers<Refused> answers = refusals.askAll(new Selection(page, operation));
+        PageRequest sample =
+                new PageRequest(page.search(), "", Math.max(page.limit(), RepeatedRefusals.SAMPLE));
+        Answers<Refused> answers = refusals.askAll(new Selection(sample, operation));
+        List<Refusal> all =
+                answers.byNode().values().stream().flatMap(each -> each.items().stream()).toList();
         return new RefusalList(
                 newestFirst(answers, Refused::items).limit(page.limit()).toList(),
+                RepeatedRefusals.among(all, SteadyClock.SYSTEM.wallMillis()),
                 answers.unreachable());
     }
 

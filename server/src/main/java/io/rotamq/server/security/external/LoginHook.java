@@ -7,6 +7,7 @@ import io.rotamq.core.access.LoginGrant;
 import io.rotamq.core.access.LoginMethod;
 import io.rotamq.core.port.Authenticator.Result;
 import io.rotamq.core.port.ConnectionInfo;
+import io.rotamq.core.port.LoginRemedy;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.server.clock.SteadyClock;
@@ -70,11 +71,16 @@ public final class LoginHook {
         return switch (reply) {
             case Reply.Allow(var body) -> allowed(body, request, certified);
             case Reply.Deny() ->
-                    new Result.Refused(ReasonCode.NOT_AUTHORIZED, "denied by the login service");
+                    new Result.Refused(
+                            ReasonCode.NOT_AUTHORIZED,
+                            "denied by the login service",
+                            LoginRemedy.LOGIN_SERVICE);
             case Reply.Ignore _ when user == null && acceptsAnonymous -> Result.ACCEPTED;
             case Reply.Ignore(var how) ->
                     new Result.Refused(
-                            ReasonCode.NOT_AUTHORIZED, "not allowed by the login service: " + how);
+                            ReasonCode.NOT_AUTHORIZED,
+                            "not allowed by the login service: " + how,
+                            LoginRemedy.LOGIN_SERVICE);
             case Reply.Failure(var cause) ->
                     new Result.Refused(
                             ReasonCode.SERVER_UNAVAILABLE,
