@@ -6,6 +6,7 @@ import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -36,6 +37,18 @@ public final class MessageViews {
         } else {
             view.put("payload", text);
         }
+    }
+
+    /** Never within a UTF-8 character, which would make a text look binary. */
+    public static byte[] cut(byte[] payload, int limit) {
+        if (payload.length <= limit) {
+            return payload;
+        }
+        int end = limit;
+        while (end > Math.max(0, limit - 3) && (payload[end] & 0xc0) == 0x80) {
+            end--;
+        }
+        return Arrays.copyOf(payload, end);
     }
 
     /** The first characters; null if they are not UTF-8. */

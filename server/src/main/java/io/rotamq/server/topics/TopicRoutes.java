@@ -1,5 +1,7 @@
 package io.rotamq.server.topics;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.rotamq.api.Answers;
 import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiModule;
@@ -10,6 +12,7 @@ import io.rotamq.api.Role;
 import io.rotamq.api.Route;
 import io.rotamq.core.Node;
 import io.rotamq.mqtt.topic.TopicFilter;
+import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -55,7 +58,11 @@ public final class TopicRoutes implements ApiModule {
     public TopicRoutes(Node node, Nodes nodes) {
         this.node = node;
         this.watches =
-                new TopicWatches(System::nanoTime, node.tracer()::observe, this::addRetained);
+                new TopicWatches(
+                        System::nanoTime,
+                        node.tracer()::observe,
+                        filter -> new TopicTree(topic -> retained(filter, topic)),
+                        this::addRetained);
         this.rows = nodes.register("topics", Selection.class, Rows.class, this::localRows);
     }
 
@@ -138,6 +145,17 @@ public final class TopicRoutes implements ApiModule {
         }
     }
 
+    /** A level of the tree need not match its filter, nor be a topic at all. */
+    private byte @Nullable [] retained(TopicFilter filter, String level) {
+        TopicName topic = TopicName.parse(level.getBytes(UTF_8));
+        return topic == null || !filter.matches(topic)
+                ? null
+                : node.admin()
+                        .retained(topic)
+                        .map(message -> message.publish().payload())
+                        .orElse(null);
+    }
+
     /** In the background, because there may be millions. */
     private void addRetained(TopicFilter filter, TopicTree tree) {
         background.execute(
@@ -145,9 +163,6 @@ public final class TopicRoutes implements ApiModule {
                         node.admin()
                                 .forEachRetained(
                                         filter,
-                                        message ->
-                                                tree.addRetained(
-                                                        message.topic().toString(),
-                                                        message.publish().payload())));
+                                        message -> tree.addRetained(message.topic().toString())));
     }
 }

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,7 @@ final class TopicTree {
     static final int PREVIEW_BYTES = 120;
 
     private final Level root = new Level();
+    private final Function<String, byte @Nullable []> retained;
     private int levels;
     private long valueBytes;
 
@@ -46,6 +48,14 @@ final class TopicTree {
 
     private record Branch(@Nullable String topic, Level level) {}
 
+    /**
+     * @param retained the payload that the broker retains on a topic now. It is asked for each row,
+     *     since deletions and expiry are no publishes.
+     */
+    TopicTree(Function<String, byte @Nullable []> retained) {
+        this.retained = retained;
+    }
+
     /** Takes a message that was published at this time, in epoch milliseconds. */
     synchronized void count(String topic, byte[] payload, boolean retain, long time) {
         Level level = descend(topic, 1, MAX_LEVELS);
@@ -54,12 +64,9 @@ final class TopicTree {
         }
     }
 
-    /** Takes a message that was retained earlier. These leave half of the room to live topics. */
-    synchronized void addRetained(String topic, byte[] payload) {
-        Level level = descend(topic, 0, MAX_LEVELS / 2);
-        if (level != null && level.value == null) {
-            keep(level, payload, true, 0);
-        }
+    /** Lists a topic with a retained message. These leave half of the room to live topics. */
+    synchronized void addRetained(String topic) {
+        var _ = descend(topic, 0, MAX_LEVELS / 2);
     }
 
     /** Null if the topic finds no room. */
@@ -100,25 +107,15 @@ final class TopicTree {
         return child;
     }
 
-    private void keep(Level level, byte[] payload, boolean retained, long time) {
+    private void keep(Level level, byte[] payload, boolean retain, long time) {
         valueBytes -= level.value == null ? 0 : level.value.length;
-        level.value = cut(payload, valueBytes < VALUE_BUDGET ? MAX_VALUE_BYTES : PREVIEW_BYTES);
+        level.value =
+                MessageViews.cut(
+                        payload, valueBytes < VALUE_BUDGET ? MAX_VALUE_BYTES : PREVIEW_BYTES);
         valueBytes += level.value.length;
         level.bytes = payload.length;
-        level.retained = retained;
+        level.retained = retain;
         level.time = time;
-    }
-
-    /** Never within a UTF-8 character, which would make a text look binary. */
-    private static byte[] cut(byte[] payload, int limit) {
-        if (payload.length <= limit) {
-            return payload;
-        }
-        int end = limit;
-        while (end > limit - 3 && (payload[end] & 0xc0) == 0x80) {
-            end--;
-        }
-        return Arrays.copyOf(payload, end);
     }
 
     /**
@@ -136,6 +133,7 @@ final class TopicTree {
             rows.add(row(topic, next.level(), topic != null && topic.equals(selected)));
             if (topic == null || open.contains(topic)) {
                 String prefix = topic == null ? "" : topic + "/";
+                removeUnused(prefix, next.level());
                 next.level()
                         .children
                         .forEach((name, child) -> pending.add(new Branch(prefix + name, child)));
@@ -144,22 +142,57 @@ final class TopicTree {
         return rows;
     }
 
-    private static TopicRow row(@Nullable String topic, Level level, boolean whole) {
-        TopicRow.Value last = null;
-        if (level.value != null) {
-            byte[] value = whole ? level.value : cut(level.value, PREVIEW_BYTES);
-            String text = MessageViews.text(value, value.length);
-            last =
-                    new TopicRow.Value(
-                            level.time == 0 ? null : level.time,
-                            level.bytes,
-                            level.retained,
-                            text,
-                            text == null && whole
-                                    ? Base64.getEncoder().encodeToString(value)
-                                    : null,
-                            value.length == level.bytes);
+    /** Removes the children that were listed only for retained messages which have gone. */
+    private void removeUnused(String prefix, Level parent) {
+        for (String name : List.copyOf(parent.children.keySet())) {
+            Level child = parent.children.get(name);
+            if (child != null && isUnused(prefix + name, child)) {
+                levels -= size(child);
+                parent.children.remove(name);
+            }
         }
+    }
+
+    private boolean isUnused(String topic, Level level) {
+        return level.messages == 0
+                && !level.overflowed
+                && retained.apply(topic) == null
+                && level.children.entrySet().stream()
+                        .allMatch(each -> isUnused(topic + "/" + each.getKey(), each.getValue()));
+    }
+
+    private static int size(Level level) {
+        return 1 + level.children.values().stream().mapToInt(TopicTree::size).sum();
+    }
+
+    private TopicRow.@Nullable Value last(String topic, Level level, boolean whole) {
+        byte[] seen = level.value;
+        byte[] held = seen == null || level.retained ? retained.apply(topic) : null;
+        if (held == null) {
+            return seen == null ? null : value(level.time, seen, level.bytes, false, whole);
+        }
+        boolean same =
+                seen != null
+                        && held.length == level.bytes
+                        && Arrays.equals(seen, 0, seen.length, held, 0, seen.length);
+        return value(same ? Long.valueOf(level.time) : null, held, held.length, true, whole);
+    }
+
+    private static TopicRow.Value value(
+            @Nullable Long time, byte[] payload, int bytes, boolean isRetained, boolean whole) {
+        byte[] value = MessageViews.cut(payload, whole ? MAX_VALUE_BYTES : PREVIEW_BYTES);
+        String text = MessageViews.text(value, value.length);
+        return new TopicRow.Value(
+                time,
+                bytes,
+                isRetained,
+                text,
+                text == null && whole ? Base64.getEncoder().encodeToString(value) : null,
+                value.length == bytes);
+    }
+
+    private TopicRow row(@Nullable String topic, Level level, boolean whole) {
+        TopicRow.Value last = topic == null ? null : last(topic, level, whole);
         return new TopicRow(
                 topic,
                 level.messages,

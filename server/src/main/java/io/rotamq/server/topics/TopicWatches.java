@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,7 @@ final class TopicWatches implements PublishObserver {
 
     private final LongSupplier nanos;
     private final Consumer<@Nullable PublishObserver> hook;
+    private final Function<TopicFilter, TopicTree> newTree;
     private final BiConsumer<TopicFilter, TopicTree> started;
 
     /** The one that was asked for last is last. */
@@ -46,7 +48,9 @@ final class TopicWatches implements PublishObserver {
     TopicWatches(
             LongSupplier nanos,
             Consumer<@Nullable PublishObserver> hook,
+            Function<TopicFilter, TopicTree> newTree,
             BiConsumer<TopicFilter, TopicTree> started) {
+        this.newTree = newTree;
         this.nanos = nanos;
         this.hook = hook;
         this.started = started;
@@ -64,7 +68,7 @@ final class TopicWatches implements PublishObserver {
             }
             watches.remove(oldest.filter());
         }
-        TopicTree tree = known == null ? new TopicTree() : known.tree();
+        TopicTree tree = known == null ? newTree.apply(filter) : known.tree();
         watches.put(filter, new Watch(filter, tree, nanos.getAsLong()));
         expire();
         if (known == null || !isWithin(known, COUNTING)) {

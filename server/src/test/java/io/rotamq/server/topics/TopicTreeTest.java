@@ -4,13 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.rotamq.api.ApiException;
 import io.rotamq.core.trace.PublishObserver;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -21,11 +24,16 @@ import org.junit.jupiter.api.Test;
 class TopicTreeTest {
     private static final byte[] VALUE = "21.5".getBytes(UTF_8);
 
-    private final TopicTree tree = new TopicTree();
+    private final Map<String, byte[]> retained = new HashMap<>();
+    private final TopicTree tree = new TopicTree(retained::get);
     private long nanos;
     private @Nullable PublishObserver observer;
     private final TopicWatches watches =
-            new TopicWatches(() -> nanos, each -> observer = each, (_, _) -> {});
+            new TopicWatches(
+                    () -> nanos,
+                    each -> observer = each,
+                    _ -> new TopicTree(retained::get),
+                    (_, _) -> {});
 
     @Test
     void countsAMillionTopicsExactlyAndListsOnlySome() {
@@ -76,10 +84,35 @@ class TopicTreeTest {
     @Test
     void aRetainedMessageNeitherCountsNorReplacesALiveValue() {
         tree.count("t", VALUE, false, 7);
-        tree.addRetained("t", new byte[1]);
+        retained.put("t", new byte[1]);
+        tree.addRetained("t");
         TopicRow row = row(tree.rows(Set.of(), null), "t");
         assertThat(row.messages()).isOne();
         assertThat(requireNonNull(row.last()).payload()).isEqualTo("21.5");
+    }
+
+    @Test
+    void showsAsRetainedOnlyWhatTheBrokerHoldsNow() {
+        for (String topic :
+                List.of("deleted/deep", "replaced", "seen", "seen-deleted", "seen-replaced")) {
+            retained.put(topic, VALUE);
+            tree.addRetained(topic);
+            if (topic.startsWith("seen")) {
+                tree.count(topic, VALUE, true, 7);
+            }
+        }
+
+        retained.keySet().removeIf(topic -> topic.contains("deleted"));
+        retained.replaceAll(
+                (topic, old) -> topic.contains("replaced") ? "22.5".getBytes(UTF_8) : old);
+
+        assertThat(tree.rows(Set.of("deleted"), null).stream().skip(1))
+                .extracting("topic", "last.payload", "last.retained", "last.time")
+                .containsExactlyInAnyOrder(
+                        tuple("replaced", "22.5", true, null),
+                        tuple("seen", "21.5", true, 7L),
+                        tuple("seen-deleted", "21.5", false, 7L),
+                        tuple("seen-replaced", "22.5", true, null));
     }
 
     @Test
