@@ -27,6 +27,7 @@ paths:
         required: [topic]
         properties:
           before: {type: [string, integer], description: "A runtime rule's id or number; without it, the rule comes last"}
+          move: {type: boolean, description: "Only move it; 404 if it does not exist"}
           force: {type: boolean}
       x-answer: {$ref: "#/components/schemas/AclChange"}
     patch:

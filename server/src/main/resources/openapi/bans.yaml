@@ -46,4 +46,5 @@ components:
       type: object
       required: [unreachable]
       properties:
+        disconnected: {type: integer, description: Only for a new ban. The matching clients that were connected.}
         unreachable: {$ref: "#/components/schemas/Unreachable"}

@@ -81,7 +81,7 @@ record AccessWiring(
                 new UserRoutes(changes, security),
                 new AclRoutes(changes, security, node.streams()::isDurable),
                 new CertificateRoutes(changes, security, configuration),
-                new BanRoutes(bans, store));
+                new BanRoutes(bans, store, node.admin(), nodes));
     }
 
     @Override

@@ -327,7 +327,12 @@ public final class ClientsCommand extends RemoteCommand {
                                 "Banned "
                                         + BanArguments.describe(answer)
                                         + " until "
-                                        + answer.path("until").stringValue("it is lifted")));
+                                        + answer.path("until").stringValue("it is lifted")
+                                        + (answer.has("disconnected")
+                                                ? ". Clients disconnected: "
+                                                        + answer.path("disconnected")
+                                                        + "."
+                                                : "")));
     }
 
     @Command(name = "unban", description = "Lifts a ban on all nodes.")

@@ -118,15 +118,21 @@ public final class AclRoutes implements ApiModule {
                         "permission",
                         "anonymous",
                         "before",
-                        "force");
+                        "force",
+                        "move");
         String before = fields.remove("before");
+        boolean move = AccessChanges.flag("move", fields.remove("move"));
         boolean force = AccessChanges.flag("force", fields.remove("force"));
         AclRule rule = parse(fields);
         return changes.make(
                 request,
                 change -> {
                     Acl acl = security.acl();
-                    check(change, acl, rule, force);
+                    if (move) {
+                        var _ = find(acl, RuntimeRule.idOf(rule));
+                    } else {
+                        check(change, acl, rule, force);
+                    }
                     place(change, acl, rule, before == null || before.isBlank() ? null : before);
                 });
     }

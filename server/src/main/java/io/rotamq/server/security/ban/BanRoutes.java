@@ -4,11 +4,16 @@ import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiJson;
 import io.rotamq.api.ApiModule;
 import io.rotamq.api.ApiRequest;
+import io.rotamq.api.NodeQuery;
+import io.rotamq.api.Nodes;
 import io.rotamq.api.Refusals;
 import io.rotamq.api.Route;
 import io.rotamq.config.parser.NumericTypes;
 import io.rotamq.config.parser.ValueType;
+import io.rotamq.core.admin.NodeAdmin;
+import io.rotamq.core.port.Identity;
 import io.rotamq.formats.text.Tokens;
+import io.rotamq.server.api.resource.SessionReader;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.net.AddressRange;
 import io.rotamq.server.security.record.AccessRecords;
@@ -17,8 +22,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -32,10 +39,17 @@ public final class BanRoutes implements ApiModule {
 
     private final Bans bans;
     private final AccessStore store;
+    private final SessionReader sessions;
+    private final NodeQuery<Subject, Long> connected;
 
     record Listed(List<ObjectNode> items, List<String> unreachable) {}
 
-    public BanRoutes(Bans bans, AccessStore store) {
+    record Subject(String kind, String value) {}
+
+    public BanRoutes(Bans bans, AccessStore store, NodeAdmin admin, Nodes nodes) {
+        this.sessions = new SessionReader(admin);
+        this.connected =
+                nodes.register("ban-matches", Subject.class, Long.class, this::countConnected);
         this.bans = bans;
         this.store = store;
     }
@@ -84,7 +98,37 @@ public final class BanRoutes implements ApiModule {
             throw new ApiException(409, Bans.LIMIT + " bans are in force: lift one first");
         }
         Ban ban = new Ban(kind, value, reason, changeTime(kind, value), until);
-        return view(ban).putPOJO("unreachable", change(ban, request));
+        // First, because the ban disconnects them.
+        long matching =
+                connected.askAll(new Subject(kind, value)).byNode().values().stream()
+                        .reduce(0L, Long::sum);
+        return view(ban).put("disconnected", matching).putPOJO("unreachable", change(ban, request));
+    }
+
+    private long countConnected(Subject subject) throws ApiException {
+        List<String> ids = new ArrayList<>();
+        if (subject.kind().equals(Ban.CLIENT_ID)) {
+            ids.add(subject.value());
+        } else {
+            sessions.admin().forEachClientId(ids::add);
+        }
+        String key = Ban.key(subject.kind(), subject.value());
+        AddressRange range =
+                subject.kind().equals(Ban.ADDRESS) ? AddressRange.parse(subject.value()) : null;
+        List<Integer> prefixes = range == null ? List.of() : List.of(range.prefix());
+        return sessions
+                .read(
+                        ids,
+                        entry ->
+                                entry.client() == null
+                                        ? Optional.<Identity>empty()
+                                        : Optional.of(entry.session().identity()))
+                .stream()
+                .flatMap(Optional::stream)
+                .filter(
+                        client ->
+                                !client.isInternal() && Bans.keysOf(client, prefixes).contains(key))
+                .count();
     }
 
     private static void refuseIfShorter(@Nullable Ban present, long until) throws ApiException {

@@ -4,6 +4,7 @@ import io.rotamq.api.ApiJson;
 import io.rotamq.core.port.Authenticator.Result;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Identity;
+import io.rotamq.core.port.LoginRemedy;
 import io.rotamq.formats.text.FileErrors;
 import io.rotamq.formats.text.TextFile;
 import io.rotamq.mqtt.ReasonCode;
@@ -100,11 +101,20 @@ public final class Bans {
         if (!records.isUsed(AccessRecord.BAN)) {
             return null;
         }
+        return keysOf(client, prefixes).stream()
+                .map(this::find)
+                .filter(ban -> ban != null && isInForce(ban))
+                .findFirst()
+                .map(Bans::refusal)
+                .orElse(null);
+    }
+
+    /** The keys of the bans that would apply to a client, given the lengths of their prefixes. */
+    static List<String> keysOf(Identity client, List<Integer> lengths) {
         List<String> keys = new ArrayList<>(List.of(Ban.key(Ban.CLIENT_ID, client.clientId())));
         if (client.username() != null) {
             keys.add(Ban.key(Ban.USER, client.username()));
         }
-        List<Integer> lengths = prefixes;
         AddressRange peer =
                 lengths.isEmpty()
                         ? null
@@ -114,19 +124,15 @@ public final class Bans {
                 keys.add(Ban.key(Ban.ADDRESS, new AddressRange(peer.address(), length).toString()));
             }
         }
-        return keys.stream()
-                .map(this::find)
-                .filter(ban -> ban != null && isInForce(ban))
-                .findFirst()
-                .map(Bans::refusal)
-                .orElse(null);
+        return keys;
     }
 
     /** The operator's reason is not for the client. */
     private static Result.Refused refusal(Ban ban) {
         String until =
                 ban.until() == Ban.FOREVER ? "" : " until " + Instant.ofEpochMilli(ban.until());
-        return new Result.Refused(ReasonCode.BANNED, "the " + ban.kind() + " is banned" + until);
+        return new Result.Refused(
+                ReasonCode.BANNED, "the " + ban.kind() + " is banned" + until, LoginRemedy.BAN);
     }
 
     static boolean isInForce(Ban ban) {
