@@ -53,8 +53,8 @@ declare namespace Api {
     version: string;
     "uptime-seconds": number;
     health: string;
-    drain?: { draining: boolean } | null;
-    rebalance?: { left: number } | null;
+    drain?: { draining: boolean; restart?: { obstacles: string[] } | null } | null;
+    rebalance?: { pass: number; left: number; disconnected: number; spared: number; cancelled: boolean } | null;
     certificates?: { problem: { text: string; fix: string } | null }[] | null;
     retained?: { problem: { text: string; fix: string } | null } | null;
     admission?: { stage: string; problem: { text: string; fix: string } | null }[] | null;
@@ -258,6 +258,10 @@ declare namespace Api {
     "created-at": string;
     until: string | null;
   }
+  interface Refusals {
+    items: Refusal[];
+    problems: { "client-id": string; text: string; fix: string }[];
+  }
   interface Refusal {
     time: string;
     operation: string;
@@ -359,7 +363,15 @@ declare namespace Api {
     key: string;
     messages: number;
     bytes: number;
-    offsets: { partition: number; start: number; end: number; bytes: number; leader?: string; slot?: number }[];
+    offsets: {
+      partition: number;
+      start: number;
+      end: number;
+      messages: number;
+      bytes: number;
+      leader?: string;
+      slot?: number;
+    }[];
     slots?: number;
     moves?: { partition: number; from: number; to: number; "messages-left": number }[];
     "unavailable-partitions"?: number[];
@@ -457,6 +469,8 @@ declare namespace Api {
     deliveries: Delivery[];
     groups: GroupChoice[];
     "more-groups": number;
+    subscribers?: { client: string; node: string }[];
+    "more-subscribers"?: number;
     excluded: { reason: string; filter?: string; text: string }[];
   }
   interface Delivery {

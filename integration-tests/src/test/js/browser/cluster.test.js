@@ -53,7 +53,7 @@ test("rebalances the clients, and ends that", async (t) => {
   await confirm("Rebalance", { Rate: "1/1h" });
   await see(/Rebalancing: \d+ clients left to disconnect/, card("Nodes"));
   await confirm("End rebalance");
-  await button("Rebalance", card("Nodes")).waitFor();
+  await see(/The last rebalance disconnected \d clients? before it was ended/, card("Nodes"));
 });
 
 // The first user closes the broker for good, so the tests with anonymous clients come before this one.

@@ -9,6 +9,7 @@ const { ADMIN_URL, SCREENSHOTS } = process.env;
 const TIMEOUT_MILLIS = 60_000;
 const MAX_POLL_MILLIS = 1000;
 export const DESKTOP = { width: 1360, height: 860 };
+export const LAPTOP = { width: 1280, height: 860 };
 export const PHONE = { width: 360, height: 740 };
 
 const browser = await launchChromium();
@@ -94,7 +95,7 @@ export async function eventually(read, expected) {
   }
 }
 
-/** Asserts that the view fits a phone, that its controls have names, and that no line ends inside a word. */
+/** Asserts that the view fits a laptop and a phone, that its controls have names, and that no line ends inside a word. */
 export async function checkLayout(name) {
   const save = (variant) => page.screenshot({ path: `${SCREENSHOTS}/${name}${variant}.png`, fullPage: true });
   if (SCREENSHOTS) {
@@ -105,19 +106,24 @@ export async function checkLayout(name) {
     await page.emulateMedia({ colorScheme: "light" });
   }
   const broken = await page.evaluate(brokenWords);
+  await page.setViewportSize(LAPTOP);
+  const faults = await page.evaluate(layoutFaults);
   await page.setViewportSize(PHONE);
   broken.push(...(await page.evaluate(brokenWords)));
-  const faults = await page.evaluate(() => {
-    const all = (selector) => [...document.querySelectorAll(selector)];
-    return [
-      ...all("html, dialog, .table").filter((each) => each.scrollWidth > each.clientWidth),
-      ...all("input, select, textarea").filter((each) => !each.labels.length && !each.ariaLabel),
-    ].map((each) => each.outerHTML.slice(0, 100));
-  });
+  faults.push(...(await page.evaluate(layoutFaults)));
   if (SCREENSHOTS) await save("-phone");
   await page.setViewportSize(DESKTOP);
   assert.deepEqual(faults, [], `${name} is too wide or has unlabelled controls: ${faults}`);
   assert.deepEqual(broken, [], `${name} breaks these words: ${broken}`);
+}
+
+/** Runs in the page. */
+function layoutFaults() {
+  const all = (selector) => [...document.querySelectorAll(selector)];
+  return [
+    ...all("html, dialog, .table").filter((each) => each.scrollWidth > each.clientWidth),
+    ...all("input, select, textarea").filter((each) => !each.labels.length && !each.ariaLabel),
+  ].map((each) => `${innerWidth} px: ${each.outerHTML.slice(0, 100)}`);
 }
 
 /** Runs in the page. A longer word may fit no line, and a name that is cut shows only its first line. */
@@ -126,7 +132,7 @@ function brokenWords() {
   const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
   const range = document.createRange();
   for (let text; (text = texts.nextNode());) {
-    if (getComputedStyle(text.parentElement).webkitLineClamp === "1") continue;
+    if (getComputedStyle(text.parentElement).wordBreak === "break-all") continue;
     for (const { 0: word, index } of text.data.matchAll(/(?<![a-z\d])[a-z\d]{2,16}(?![a-z\d])/gi)) {
       range.setStart(text, index);
       range.setEnd(text, index + word.length);

@@ -6,7 +6,7 @@ import { bridgeRows } from "./bridge-state.js";
 import { dismissButton, lossRow } from "./losses.js";
 import { groupLink, groupProblems, growthProblem, problemBadge, problemLink, urgency } from "./problems.js";
 import { table } from "./table.js";
-import { badge, breakable, card, link, notice, withCode } from "./widgets.js";
+import { badge, breakable, card, link, name, notice, withCode } from "./widgets.js";
 
 const MAX_GROUPS = 8;
 
@@ -20,12 +20,13 @@ const MAX_GROUPS = 8;
  * @param {() => void} refresh
  */
 export async function attention(get, largest, overview, refresh) {
-  /** @type {[Api.Cluster, Api.GroupList, { items: Api.GrowingGroup[] }, { items: Api.Bridge[] }]} */
-  const [cluster, troubled, growing, bridges] = await Promise.all([
+  /** @type {[Api.Cluster, Api.GroupList, { items: Api.GrowingGroup[] }, { items: Api.Bridge[] }, Api.Refusals]} */
+  const [cluster, troubled, growing, bridges, refusals] = await Promise.all([
     get("/cluster"),
     get("/groups", { problems: "true", sort: "backlog", limit: MAX_GROUPS }),
     get("/history/growing"),
     get("/bridges"),
+    get("/refusals", { limit: 1 }),
   ]);
   const problems = [
     ...[...troubled.items, ...largest].flatMap((group) => groupProblems(group).map((problem) => ({ group, problem }))),
@@ -46,6 +47,7 @@ export async function attention(get, largest, overview, refresh) {
     ...overview.losses.map(lossRow),
     ...bridges.items.flatMap(bridgeRows),
     ...groupRows,
+    ...refusals.problems.map(refusalRow),
   ];
   const rows = [...new Map(all.map((row) => [row.key, row])).values()];
   if (!rows.length) return notice("good", "Nothing needs attention.");
@@ -60,6 +62,17 @@ export async function attention(get, largest, overview, refresh) {
     troubled.total > MAX_GROUPS &&
       h("div.pager", link(`All ${plural(troubled.total, "group")} with problems`, "groups", { problems: "true" })),
   );
+}
+
+/** @param {Api.Refusals["problems"][number]} problem @returns {Row} */
+function refusalRow({ "client-id": id, text, fix }) {
+  return {
+    key: text,
+    badge: badge("Client refused", "warn"),
+    where: link(name(id), "clients", { search: id }),
+    text,
+    fix,
+  };
 }
 
 /**
@@ -97,7 +110,9 @@ function clusterRows(cluster) {
     ...(under ? [row("Under-replicated", "warn", `${plural(under, "Raft group")} with too few replicas in sync`)] : []),
     ...nodes
       .filter((node) => node.health !== "ready")
-      .map((node) => row("Node health", "warn", `Node ${node.node}: ${node.health}`)),
+      .map((node) =>
+        row("Node health", node.drain?.restart?.obstacles.length ? "bad" : "warn", `Node ${node.node}: ${node.health}`),
+      ),
     ...(cluster["file-problems"] ?? []).map(({ node, kind, text, fix }) => ({
       ...row(kind === "differs" ? "File differs" : "File not in force", "warn", `Node ${node}: ${text}`),
       fix,

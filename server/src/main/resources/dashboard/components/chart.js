@@ -1,5 +1,5 @@
 import { h, patch } from "../lib/dom.js";
-import { compact, dateTime, number, timeOfDay, truncate } from "../lib/format.js";
+import { compact, dateTime, number, timeOfDay, cutMiddle } from "../lib/format.js";
 import uPlot from "../vendor/uplot.js";
 import { card } from "./widgets.js";
 
@@ -128,7 +128,7 @@ export class Chart {
         return h(
           "span",
           h("i", { style: `background: var(${this.color(label)})` }),
-          h("bdi", truncate(label, 24)),
+          h("bdi", cutMiddle(label, 24)),
           h("strong", value === null || !this.#format ? number(value) : this.#format(value)),
         );
       }),

@@ -174,6 +174,7 @@ export class DeadLetters {
             patch(outcome, notice("info", `${number(handled)} of ${number(count)}`));
           } while (!ids && batch > 0 && handled < count && outcome.isConnected);
           this.#reload();
+          if (!handled) throw new Error(`Nothing was ${decision.count}: somebody else has decided meanwhile.`);
           return `${decision.done} ${plural(handled, "dead letter")}.`;
         },
       }),

@@ -45,7 +45,7 @@ function editButton(group, page) {
     count: (values) => countUpdate("/group", groupId(group), changedOptions(options, before, values)),
     async run(values, _, discard) {
       const body = changedOptions(options, before, values);
-      if (!Object.keys(body).length) return "Nothing has changed.";
+      if (!Object.keys(body).length) throw new Error("Nothing was saved, because you have changed no field.");
       await change("PATCH", "/group", { query: { ...groupId(group), discard }, body });
       page.refresh();
       return "Saved and in force.";

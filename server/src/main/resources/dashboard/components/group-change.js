@@ -36,7 +36,7 @@ export function redefineButton(group, page) {
     count: (values) => countUpdate("/group", groupId(group), changedOptions(OPTIONS, before, values)),
     async run(values, _, discard) {
       const body = changedOptions(OPTIONS, before, values);
-      if (!Object.keys(body).length) return "Nothing has changed.";
+      if (!Object.keys(body).length) throw new Error("Nothing was saved, because you have changed no field.");
       /** @type {Api.Group} */
       const answer = await change("PATCH", "/group", { query: { ...groupId(group), discard }, body });
       page.refresh();

@@ -115,6 +115,10 @@ export class JobList {
             patch(outcome, notice("info", `${number(handled)} so far`));
           } while (cursor && outcome.isConnected);
           this.#page.refresh();
+          if (!handled)
+            throw new Error(
+              `Nothing was ${action.count}: ${running ? "an attempt is running" : "no such job is failing any more"}.`,
+            );
           if (running) toast(`Left out ${plural(running, "job")} that a worker was running.`, "warn");
           return `${action.done} ${plural(handled, "job")}.`;
         },
@@ -164,7 +168,9 @@ async function openJob(group, id) {
         "div.stack.padded",
         properties(jobProperties(job, group)),
         attemptsTable(job.history),
-        job.topic === null ? h("p.muted", "The stream no longer holds this job's message.") : messageContent(job),
+        (job.payload ?? job["payload-base64"]) === undefined
+          ? h("p.muted", "The stream no longer holds this job's message.")
+          : messageContent(job),
         h("div.actions", h("button", { onclick: close }, "Close")),
       ),
     );

@@ -51,7 +51,7 @@ export function editStreamButton(stream, page) {
     count: (values) => countUpdate(streamPath(stream.name), {}, changedOptions(options, before, values)),
     async run(values, _, discard) {
       const body = changedOptions(options, before, values);
-      if (!Object.keys(body).length) return "Nothing has changed.";
+      if (!Object.keys(body).length) throw new Error("Nothing was saved, because you have changed no field.");
       await change("PATCH", streamPath(stream.name), { query: { discard }, body });
       page.refresh();
       return "Saved and in force.";

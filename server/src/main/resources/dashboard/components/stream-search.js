@@ -51,6 +51,11 @@ export class StreamSearch {
     if (Object.keys(CRITERIA).some((key) => page.params[key])) this.#start(page.params);
   }
 
+  /** Runs the search that is shown again, if there is one. */
+  repeat() {
+    if (Object.keys(this.#criteria).length) this.#start(this.#criteria);
+  }
+
   /** @param {Record<string, string>} values */
   #start(values) {
     this.#criteria = Object.fromEntries(Object.keys(CRITERIA).map((key) => [key, values[key]?.trim() ?? ""]));

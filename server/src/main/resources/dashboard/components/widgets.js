@@ -2,7 +2,7 @@
 /** @import { Child } from "../lib/dom.js" */
 /** @import { Query } from "../lib/url.js" */
 import { h } from "../lib/dom.js";
-import { bytes, number, plural, truncate } from "../lib/format.js";
+import { bytes, cutMiddle, number, plural } from "../lib/format.js";
 import { viewUrl } from "../lib/url.js";
 
 /** @typedef {"good" | "warn" | "bad" | "info" | "neutral"} Tone */
@@ -11,6 +11,8 @@ const MAX_NAME_LENGTH = 160;
 const SHORT_NAME_LENGTH = 48;
 /** What fits into half a row on a phone. */
 const HALF_ROW_LENGTH = 16;
+/** What stays visible of a name that a table cuts. data.css has room for it. */
+const END_LENGTH = 8;
 
 export function brand() {
   return h("div.brand", h("img", { src: "dashboard/logo.svg", alt: "", width: 28, height: 28 }), "RotaMQ");
@@ -20,7 +22,7 @@ export function brand() {
 export function heading(title = "", subtitle, ...actions) {
   return h(
     "div.heading",
-    h("div", h("h1", breakable(truncate(title, MAX_NAME_LENGTH))), h("p.muted", subtitle)),
+    h("div", h("h1", breakable(cutMiddle(title, MAX_NAME_LENGTH))), h("p.muted", subtitle)),
     h("div.actions", actions),
   );
 }
@@ -99,7 +101,13 @@ export function shortName(text) {
 /** A table may cut it further, so it always has a tooltip. @param {string} text @param {number} length */
 function cutName(text, length) {
   const kind = text.length <= HALF_ROW_LENGTH ? "short" : text.includes("/") ? "long.path" : "long";
-  return h(`bdi.name.${kind}`, { title: text, style: `--length: ${text.length}` }, breakable(truncate(text, length)));
+  const shown = cutMiddle(text, length);
+  const end = kind === "long" && [...shown].slice(-END_LENGTH).join("");
+  return h(
+    `bdi.name.${kind}`,
+    { title: text, style: `--length: ${text.length}` },
+    end ? h("span", { "data-end": end }, breakable(shown)) : breakable(shown),
+  );
 }
 
 /** Lets a line end after a separator, so that it need not end inside a word. @param {string} text */

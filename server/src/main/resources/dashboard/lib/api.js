@@ -88,6 +88,17 @@ async function send(method, path, body, signal) {
 /** @param {string} [token] replaces the stored one */
 export async function authenticate(token) {
   if (token) sessionStorage.setItem(TOKEN, token);
+  try {
+    return await loadSession();
+  } catch (error) {
+    if (!(error instanceof ApiError && error.status === 403 && sessionStorage.getItem(TOKEN))) throw error;
+    // Kept, it would fail again at every reload.
+    sessionStorage.removeItem(TOKEN);
+    throw new ApiError(401, "This token may only publish. The dashboard needs one of a viewer or an admin.");
+  }
+}
+
+async function loadSession() {
   /** @type {Api.User} */
   const user = await request("GET", "/whoami");
   admin = user.role === "admin";

@@ -66,6 +66,15 @@ export function dateTime(time) {
   return `${local.toISOString().slice(0, 19).replace("T", " ")} ${zone(date.getTime())}`;
 }
 
+/**
+ * For names, which often differ only at their end.
+ * @param {string} text @param {number} length
+ */
+export function cutMiddle(text, length) {
+  const end = Math.floor(length / 3);
+  return text.length > length ? truncate(text, length - end) + text.slice(-end).replace(/^[\udc00-\udfff]/, "") : text;
+}
+
 /** @param {string} text @param {number} length */
 export function truncate(text, length) {
   return text.length > length ? `${text.slice(0, length).replace(/[\ud800-\udbff]$/, "")}…` : text;

@@ -4,7 +4,7 @@ import { field, input, select } from "../components/forms.js";
 import { PagedList } from "../components/paged-list.js";
 import { table } from "../components/table.js";
 import { empty, heading, name } from "../components/widgets.js";
-import { NONE, dateTime } from "../lib/format.js";
+import { NONE, dateTime, plural } from "../lib/format.js";
 import { navigate } from "../lib/url.js";
 
 /** @type {Record<string, string>} */
@@ -24,32 +24,37 @@ export function bansView(page) {
   return [heading("Bans", "The bans in force, newest first.", banButton({ done: page.refresh })), list.element];
 }
 
-/** @param {{ clientId?: string, done?: () => void }} [options] */
-export function banButton({ clientId, done = () => navigate("bans") } = {}) {
+/**
+ * @param {{ client?: Record<string, string | undefined>, done?: () => void }} [options] `client` has a client's value
+ * for each kind of ban
+ */
+export function banButton({ client, done = () => navigate("bans") } = {}) {
   return actionButton({
     label: "Ban",
     destructive: true,
     question: () => "Matching clients are disconnected, and cannot connect while the ban lasts.",
-    fields: () => [
-      field("Ban by", select("kind", KINDS)),
-      field(
-        "Value",
-        input("value", { required: true, value: clientId }),
-        "An address may be a range, such as 192.0.2.0/24.",
-      ),
-      field("Duration", input("duration", { placeholder: "Until it is lifted" }), "Such as 1h."),
-      field("Reason", input("reason")),
-    ],
+    fields() {
+      const kind = select("kind", KINDS);
+      const value = input("value", { required: true, value: client?.["client-id"] });
+      if (client) kind.onchange = () => (value.value = client[kind.value] ?? "");
+      return [
+        field("Ban by", kind),
+        field("Value", value, "An address may be a range, such as 192.0.2.0/24."),
+        field("Duration", input("duration", { placeholder: "Until it is lifted" }), "Such as 1h."),
+        field("Reason", input("reason")),
+      ];
+    },
     async run({ kind, value, duration, reason }) {
       const body = {
         kind,
-        value: value === clientId ? value : value.trim(),
+        value: value === client?.[kind] ? value : value.trim(),
         duration: duration.trim() || undefined,
         reason,
       };
-      await change("POST", "/bans", { body });
+      /** @type {{ disconnected: number }} */
+      const { disconnected } = await change("POST", "/bans", { body });
       done();
-      return "Banned.";
+      return `Banned. ${disconnected ? `Disconnected ${plural(disconnected, "client")}` : "No connected client matches"}.`;
     },
   });
 }
@@ -60,7 +65,7 @@ function bansTable(bans, page) {
     Banned: (ban) => name(ban.value),
     Kind: (ban) => KINDS[ban.kind],
     Since: (ban) => dateTime(ban["created-at"]),
-    Until: (ban) => (ban.until ? dateTime(ban.until) : "It is lifted"),
+    Until: (ban) => (ban.until ? dateTime(ban.until) : "No end"),
     Details: (ban) => ban.reason || NONE,
     Action: (ban) => liftButton(ban, page),
   });

@@ -109,7 +109,7 @@ export function clientView(page) {
         ),
         linkButton("Explain", "explain", { client: id }),
         linkButton("Trace", "traces", { client: id }),
-        !bridgeOf(id) && [client.connected && disconnectButton(id), banButton({ clientId: id })],
+        !bridgeOf(id) && [client.connected && disconnectButton(id), banButton({ client: banValues(client) })],
         deleteButton(id),
       ),
       subscribeRefused(client),
@@ -130,6 +130,12 @@ export function clientView(page) {
     );
   });
   return content;
+}
+
+/** @param {Api.ClientDetails} client */
+function banValues(client) {
+  const host = client["remote-address"]?.replace(/:\d+$/, "").replace(/^\[|(%.*)?\]$/g, "");
+  return { "client-id": client["client-id"], user: client.username ?? undefined, address: host };
 }
 
 /**

@@ -4,9 +4,10 @@ import { actionButton, change } from "../components/dialogs.js";
 import { doctorCard } from "../components/doctor.js";
 import { field, input } from "../components/forms.js";
 import { table } from "../components/table.js";
-import { badge, bar, card, empty, heading, name, stat } from "../components/widgets.js";
+import { badge, bar, card, empty, heading, name, notice, stat } from "../components/widgets.js";
 import { h, patch } from "../lib/dom.js";
 import { NONE, bytes, duration, number, plural } from "../lib/format.js";
+import { sum } from "../lib/rates.js";
 
 /** @type {Record<string, import("../components/widgets.js").Tone>} */
 const TONES = { up: "good", "in-sync": "good", lagging: "warn", rebuilding: "warn", draining: "warn", down: "bad" };
@@ -20,12 +21,13 @@ export function clusterView(page) {
     const { enabled, peers = [], replication } = cluster;
     patch(
       content,
+      cluster.nodes.map(restartWarning),
       enabled && clusterStats(cluster),
       card("Nodes", nodesTable(cluster, page), enabled && rebalancing(cluster.nodes, page)),
       card("Resources", resourcesTable(cluster.nodes)),
       replication && [
         card("Raft groups", raftGroups(replication.groups)),
-        card("Replica placement", placement(replication)),
+        card("Replica placement", placement(replication, cluster)),
       ],
       peers.length > 0 && card(`Links from ${cluster.node}`, peersTable(peers)),
       !enabled &&
@@ -39,6 +41,26 @@ export function clusterView(page) {
     );
   });
   return [heading("Cluster", "Nodes, their resources, links and replication."), content, doctorCard()];
+}
+
+/** @param {Api.Node} node */
+function restartWarning({ node, drain }) {
+  const obstacles = drain?.restart?.obstacles ?? [];
+  return obstacles.length > 0 && notice("bad", h("strong", `Do not restart ${node} now`), `: ${obstacles.join("; ")}.`);
+}
+
+/**
+ * What else is missing from the cluster, which an operator should know before a drain.
+ * @param {string} node @param {Api.Cluster} cluster
+ */
+function drainWarning(node, cluster) {
+  const missing = [
+    ...absentNodes(cluster).map((each) => `${each.node} ${each.detail ? "is down" : "does not reply"}`),
+    ...cluster.nodes.filter((each) => each.drain?.draining).map((each) => `${each.node} is draining`),
+  ];
+  if (!missing.length && cluster.replication?.["under-replicated"]) missing.push("Some replicas are not in sync");
+  const risk = `Without ${node} too, the cluster may lose its majority and stop. Do not restart it until its health says that you can.`;
+  return missing.length > 0 && notice("bad", h("strong", `${missing.join(", and ")}. `), risk);
 }
 
 /** @param {{ node: string, state: string }[]} members of the etcd that the peers run */
@@ -99,12 +121,12 @@ function nodesTable(cluster, page) {
     Connections: (row) => row.connections ?? null,
     Sessions: (row) => row.sessions ?? null,
     Backlog: (row) => row.backlog ?? null,
-    ...(cluster.enabled && { "": ({ node, drain }) => drain && drainButton(node, drain.draining, page) }),
+    ...(cluster.enabled && { "": ({ node, drain }) => drain && drainButton(node, drain.draining, cluster, page) }),
   });
 }
 
-/** @param {string} node @param {boolean} draining @param {Page} page */
-function drainButton(node, draining, page) {
+/** @param {string} node @param {boolean} draining @param {Api.Cluster} cluster @param {Page} page */
+function drainButton(node, draining, cluster, page) {
   const path = `/cluster/nodes/${encodeURIComponent(node)}/drain`;
   if (draining) {
     return actionButton({
@@ -125,6 +147,7 @@ function drainButton(node, draining, page) {
       " hands over its leadership and its clients to the other nodes. Its health then says whether it can be restarted.",
     ],
     fields: () => [
+      drainWarning(node, cluster),
       field("Rate", input("rate", { value: "100/s" }), "How fast it disconnects its clients."),
       field("Delay", input("delay", { value: "10s" }), "It accepts clients until load balancers have noticed."),
       field("Job timeout", input("job-timeout", { placeholder: "20s" }), "Workers go last, and may finish their jobs."),
@@ -139,10 +162,27 @@ function drainButton(node, draining, page) {
 
 /** @param {Api.Node[]} nodes @param {Page} page */
 function rebalancing(nodes, page) {
-  const left = nodes.reduce((sum, { rebalance }) => sum + (rebalance?.left ?? 0), 0);
+  const left = sum(nodes.map(({ rebalance }) => rebalance?.left ?? 0));
   return left
     ? h("div.pager", h("span", `Rebalancing: ${plural(left, "client")} left to disconnect`), endRebalanceButton(page))
-    : h("div.pager", rebalanceButton(page));
+    : h("div.pager", lastRebalance(nodes), rebalanceButton(page));
+}
+
+/** @param {Api.Node[]} nodes */
+function lastRebalance(nodes) {
+  const all = nodes.flatMap(({ rebalance }) => rebalance ?? []);
+  const latest = Math.max(0, ...all.map(({ pass }) => pass));
+  const parts = all.filter(({ pass }) => pass === latest);
+  const spared = sum(parts.map((part) => part.spared));
+  return (
+    latest > 0 &&
+    h(
+      "span",
+      `The last rebalance disconnected ${plural(sum(parts.map((part) => part.disconnected)), "client")}`,
+      parts.some((part) => part.cancelled) && " before it was ended",
+      spared ? `, and spared ${plural(spared, "worker")}.` : ".",
+    )
+  );
 }
 
 /** @param {Page} page */
@@ -229,11 +269,13 @@ function raftGroups(groups) {
   });
 }
 
-/** @param {Api.Replication} replication */
-function placement({ nodes }) {
+/** @param {Api.Replication} replication @param {Api.Cluster} cluster */
+function placement({ nodes }, cluster) {
+  // The placement has a node as up until its lease has ended.
+  const absent = new Map(absentNodes(cluster).map(({ node, state }) => [node, badge(state, "bad")]));
   return table(nodes, (row) => row.node, {
     Node: (row) => name(row.node),
-    State: (row) => badge(row.state, TONES[row.state]),
+    State: (row) => (row.state === "up" && absent.get(row.node)) || badge(row.state, TONES[row.state]),
     Address: (row) => row.address,
     Replicas: (row) => row.replicas,
     Leaders: (row) => row.leaders,

@@ -42,7 +42,7 @@ export function explainView(page) {
     h(
       "div.row",
       field("Topic", input("topic", { required: true, value: topic, placeholder: "factory/device07/temperature" })),
-      field("Client", input("client", { value: client }), "The receiver. Leave empty to see all groups."),
+      field("Client", input("client", { value: client }), "The receiver. Leave empty to see all."),
       qosField(qos),
     ),
     h(
@@ -70,9 +70,11 @@ export function explainView(page) {
 }
 
 /** @param {Api.Explanation} answer */
-function explanation({ text, deliveries, groups, excluded, "more-groups": more }) {
+function explanation(answer) {
+  const { text, deliveries, groups, excluded, "more-groups": more } = answer;
   return [
     notice("info", text),
+    subscribersCard(answer),
     deliveries.map((delivery, i) => card(`Delivery ${i + 1}`, deliveryDetails(delivery))),
     groups.map(groupChoice),
     more > 0 && notice("neutral", `${plural(more, "more group")} not listed. Name a client to see only its groups.`),
@@ -86,6 +88,21 @@ function explanation({ text, deliveries, groups, excluded, "more-groups": more }
         }),
       ),
   ];
+}
+
+/** @param {Api.Explanation} answer */
+function subscribersCard({ subscribers = [], "more-subscribers": more = 0 }) {
+  return (
+    subscribers.length > 0 &&
+    card(
+      "Subscribers",
+      table(subscribers, (row) => row.client, {
+        Client: (row) => link(name(row.client), "client", { id: row.client }),
+        Node: (row) => row.node,
+      }),
+      more > 0 && h("div.pager", h("span.muted", `${plural(more, "more subscriber")} not listed`)),
+    )
+  );
 }
 
 /** @param {Api.Delivery} delivery */

@@ -106,8 +106,8 @@ function moveButton({ number, permission, action, topic, user, client, anonymous
     refusal: !before && "It is the first runtime rule",
     question: () => `Let rule ${number} decide before rule ${number - 1}? This also applies to connected clients.`,
     async run() {
-      await change("POST", "/acl", { body: { permission, action, topic, user, client, anonymous, before } });
-      page.refresh();
+      const body = { permission, action, topic, user, client, anonymous, before, move: true };
+      await change("POST", "/acl", { body }).finally(page.refresh);
       return "Rule moved.";
     },
   });

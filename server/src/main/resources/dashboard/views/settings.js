@@ -3,7 +3,7 @@ import { actionButton, change, forecast } from "../components/dialogs.js";
 import { checkbox, field, form, input, select } from "../components/forms.js";
 import { table } from "../components/table.js";
 import { card, heading, link, linkButton, name, notice } from "../components/widgets.js";
-import { nullIfMissing } from "../lib/api.js";
+import { nullIfMissing, request } from "../lib/api.js";
 import { h, patch } from "../lib/dom.js";
 import { groupName } from "../lib/topics.js";
 import { navigate, viewUrl } from "../lib/url.js";
@@ -23,15 +23,17 @@ const STRATEGIES = {
   exclusive: "One worker; further ones are refused.",
 };
 
+const OPTIONS = ["enabled", "strategy", "initial-pick", "key"];
+
 /** @param {Page} page */
 export function settingsView(page) {
   const { share, filter } = page.params;
   const group = share && filter ? { share, filter } : undefined;
-  const editor = h("div");
+  const editor = new SharingEditor(group, page);
   const rules = h("div");
-  page.poll(0, async (get) => {
+  page.poll(2000, async (get) => {
     if (group && (await isDurable(group, get))) return location.replace(viewUrl("group", group));
-    editor.replaceChildren(sharingForm(await get("/sharing", group), group, page));
+    editor.show(await get("/sharing", group));
     if (!group) patch(rules, rulesTable(await get("/sharing/rules")));
   });
   const scope = form(
@@ -46,7 +48,7 @@ export function settingsView(page) {
       "A change applies to the next message on every node. With storage, it survives restarts.",
       group && [linkButton("View group", "group", group), linkButton("All groups", "settings")],
     ),
-    card(group ? `Group ${groupName(group)}` : "Defaults for all groups", editor),
+    card(group ? `Group ${groupName(group)}` : "Defaults for all groups", editor.element),
     !group && card("Settings of one group", scope, rules),
   ];
 }
@@ -78,8 +80,8 @@ function rulesTable({ rules }) {
   );
 }
 
-/** @param {{ share: string, filter: string } | undefined} query @param {Page} page */
-function resetButton(query, page) {
+/** @param {{ share: string, filter: string } | undefined} query @param {() => Promise<void>} done */
+function resetButton(query, done) {
   return actionButton({
     label: "Reset",
     destructive: true,
@@ -88,32 +90,78 @@ function resetButton(query, page) {
     count: () => forecast("DELETE", "/sharing", { query }),
     run: (_values, _outcome, discard) =>
       change("DELETE", "/sharing", { query: { ...query, discard } })
-        .then(page.refresh)
+        .then(done)
         .then(() => "Settings reset."),
   });
 }
 
-/** @param {Api.Sharing} loaded @param {{ share: string, filter: string } | undefined} query @param {Page} page */
-function sharingForm(loaded, query, page) {
-  let saved = loaded;
-  const reset = resetButton(query, page);
-  reset.hidden = !saved.overridden;
+/** The form of the sharing options. It follows the broker until the user edits it, and saves over no unseen change. */
+class SharingEditor {
+  element = h("div");
+  /** @type {Api.Sharing | undefined} */
+  #saved;
+  #edited = false;
+  #reset;
+  #query;
+  #page;
 
-  /** @param {Record<string, string>} values */
-  async function submit(values) {
-    // Only changes are sent, so that the other options keep following the defaults.
-    const changes = Object.entries({ ...values, enabled: Boolean(values.enabled) }).filter(
-      ([key, value]) => value !== Reflect.get(saved, key),
-    );
-    if (!changes.length) return notice("neutral", "Nothing has changed.");
-    saved = await change("PATCH", "/sharing", { query, body: Object.fromEntries(changes) });
-    reset.hidden = !saved.overridden;
-    return notice("good", "Saved and in force.");
+  /** @param {{ share: string, filter: string } | undefined} query @param {Page} page */
+  constructor(query, page) {
+    this.#query = query;
+    this.#page = page;
+    this.#reset = resetButton(query, () => {
+      [this.#saved, this.#edited] = [undefined, false];
+      return page.refresh();
+    });
+    this.element.oninput = () => (this.#edited = true);
   }
 
+  /** @param {Api.Sharing} current */
+  show(current) {
+    this.#reset.hidden = !current.overridden;
+    if (!this.#edited && this.#differs(current)) this.#build(current);
+  }
+
+  /** @param {object} values */
+  #changes(values) {
+    return OPTIONS.filter((key) => Reflect.get(values, key) !== Reflect.get(this.#saved ?? {}, key));
+  }
+
+  /** @param {Api.Sharing} current */
+  #differs(current) {
+    return this.#changes(current).length > 0;
+  }
+
+  /** @param {Api.Sharing} current @param {string} [refusal] */
+  #build(current, refusal) {
+    [this.#saved, this.#edited] = [current, false];
+    const submit = (/** @type {Record<string, string>} */ values) => this.#save(values);
+    const built = form({ label: "Save", admin: true, submit, actions: this.#reset }, sharingFields(current));
+    if (refusal) built.querySelector(".outcome")?.append(notice("bad", refusal));
+    this.element.replaceChildren(built);
+  }
+
+  /** @param {Record<string, string>} values */
+  async #save(values) {
+    /** @type {Api.Sharing} */
+    const current = await request("GET", "/sharing", { query: this.#query });
+    if (this.#differs(current))
+      return this.#build(current, "Not saved: somebody else has changed these settings. The form now shows theirs.");
+    const entered = { ...values, enabled: Boolean(values.enabled) };
+    // Only changes are sent, so that the other options keep following the defaults.
+    const changes = this.#changes(entered).map((key) => [key, Reflect.get(entered, key)]);
+    if (changes.length)
+      this.#saved = await change("PATCH", "/sharing", { query: this.#query, body: Object.fromEntries(changes) });
+    this.#edited = false;
+    this.#page.refresh();
+    return changes.length ? notice("good", "Saved and in force.") : notice("neutral", "These are in force already.");
+  }
+}
+
+/** @param {Api.Sharing} saved */
+function sharingFields(saved) {
   const picks = Object.fromEntries(saved["initial-picks"].map((pick) => [pick, pick]));
-  return form(
-    { label: "Save", admin: true, submit, actions: reset },
+  return [
     h(
       "div",
       checkbox("Allow shared subscriptions", "enabled", saved.enabled),
@@ -143,5 +191,5 @@ function sharingForm(loaded, query, page) {
         "For key_shared: client-id, topic, topic-level:N, user-property:NAME or json:FIELD.",
       ),
     ),
-  );
+  ];
 }

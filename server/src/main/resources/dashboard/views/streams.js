@@ -62,8 +62,10 @@ function streamsTable(streams) {
 export function streamView(page) {
   const { stream: streamName = "" } = page.params;
   const [content, details, messages] = [h("div.stack"), h("div.columns"), card("Browse a partition")];
+  const search = new StreamSearch(streamName, page);
   let browsing = false;
   function readAgain() {
+    search.repeat();
     messages.lastElementChild?.remove();
     browsing = false;
     page.refresh();
@@ -97,7 +99,7 @@ export function streamView(page) {
     if (!browsing) messages.append(streamBrowser(stream));
     browsing = true;
   });
-  return [content, new StreamSearch(streamName, page).element, messages, details];
+  return [content, search.element, messages, details];
 }
 
 /** @param {Api.Stream} stream */
@@ -139,7 +141,7 @@ function partitionsTable({ offsets, messages, moves }) {
     Partition: (each) => String(each.partition),
     ...(offsets[0]?.leader && { Leader: (each) => each.leader }),
     ...(moves && { Slot: slot }),
-    Messages: ({ start, end }) => bar(end - start, messages, number(end - start)),
+    Messages: (each) => bar(each.messages, messages, number(each.messages)),
     Size: (each) => bytes(each.bytes),
     Offsets: ({ start, end }) => (end > start ? `${start}–${end - 1}` : NONE),
   });

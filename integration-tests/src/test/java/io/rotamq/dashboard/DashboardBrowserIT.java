@@ -25,13 +25,24 @@ class DashboardBrowserIT {
     @TestFactory
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     List<DynamicTest> dashboard(@TempDir Path directory) throws Exception {
+        return run("dashboard.test.js", directory);
+    }
+
+    @TestFactory
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    List<DynamicTest> staleData(@TempDir Path directory) throws Exception {
+        return run("stale.test.js", directory);
+    }
+
+    private static List<DynamicTest> run(String suite, Path directory) throws Exception {
         Path tokens = directory.resolve("tokens");
         String admin = TokensFile.create(tokens, "ops", Role.ADMIN);
         String viewer = TokensFile.create(tokens, "support", Role.VIEWER);
+        String publisher = TokensFile.create(tokens, "shop", Role.PUBLISHER, List.of("#"));
         Broker broker = start(directory.resolve("data"), tokens);
         try {
             return BrowserSuite.run(
-                    "dashboard.test.js",
+                    suite,
                     directory,
                     Map.of(
                             "ADMIN_URL",
@@ -41,7 +52,9 @@ class DashboardBrowserIT {
                             "ADMIN_TOKEN",
                             admin,
                             "VIEWER_TOKEN",
-                            viewer));
+                            viewer,
+                            "PUBLISHER_TOKEN",
+                            publisher));
         } finally {
             broker.stop();
         }
