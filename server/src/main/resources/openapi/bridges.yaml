@@ -51,6 +51,7 @@ paths:
         - $ref: "#/components/parameters/letter-search"
         - $ref: "#/components/parameters/letter-error"
         - $ref: "#/components/parameters/letter-id"
+        - $ref: "#/components/parameters/letter-max-payload"
       x-answer: {$ref: "#/components/schemas/DeadLetterPage"}
   /api/v1/bridges/{name}/dead-letters/errors:
     get:

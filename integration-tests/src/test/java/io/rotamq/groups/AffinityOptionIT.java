@@ -66,7 +66,7 @@ class AffinityOptionIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"shared", "failover", "exclusive"})
-    void anotherTypeRefusesItButAGroupMayChangeToThatType(String type) {
+    void anotherTypeRefusesItButAGroupKeepsItWhileItHasThatType(String type) {
         TestGroup group = TestGroup.pool(api, NONE);
         String both = " --affinity none --type " + type;
         assertRefused(group, "groups create NAME-2 NAME-2/#" + both);
@@ -76,10 +76,10 @@ class AffinityOptionIT {
         assertThat(state(group)).isEqualTo("key_shared none");
 
         group.output("groups set NAME --type " + type);
-        assertThat(state(group)).isEqualTo(type + " hash");
+        assertThat(group.output("groups show NAME")).doesNotContain(ANY_WORKER);
         assertRefused(group, "groups set NAME --affinity none");
-
-        group.output("groups set NAME --type key_shared --affinity none");
+        group.output("groups set NAME --max-attempts 3");
+        group.output("groups set NAME --type key_shared");
         assertThat(state(group)).isEqualTo("key_shared none");
     }
 
@@ -156,6 +156,11 @@ class AffinityOptionIT {
                 assertThat(Cli.output("export", "--admin", own.url())).isEqualTo(text);
             }
 
+            Cli.output("groups", "set", "pool", "--type", "failover", "--admin", own.url());
+            assertThat(Cli.output("export", "--admin", own.url())).isEqualTo(failover);
+            Cli.output("apply", write(keyed), "--admin", own.url());
+            own.awaitValue("/group?share=pool", "/settings/affinity", "hash");
+            Cli.output("apply", write(none), "--admin", own.url());
             String wrong = write(failover + "    affinity: none\n");
             assertThat(Cli.run("apply", wrong, "--dry-run", "--admin", own.url()).err())
                     .contains(REFUSAL);

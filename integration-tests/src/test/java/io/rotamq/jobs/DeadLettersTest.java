@@ -110,7 +110,7 @@ class DeadLettersTest {
     }
 
     @Test
-    void aRedrivenJobIsMarkedOnceAlsoAfterASeek() {
+    void aJobThatWasRedrivenRunsOnceAfterASeek() {
         try (ApiBroker api = start()) {
             RawClient worker = reject(api, 1);
             api.call("POST", REDRIVE, "{'all':true}");
@@ -121,11 +121,17 @@ class DeadLettersTest {
             api.awaitValue(GROUP, "/lag", 0);
 
             api.call("POST", "/group/seek?share=g", "{'to':'earliest'}");
+            api.client("other").publish("s/b", "next", 1);
 
-            assertThat(worker.receive(3))
-                    .allMatch(each -> properties(each, "unit").equals(List.of("kWh")))
-                    .extracting(each -> properties(each, "redriven"))
-                    .containsExactly(List.of(), List.of("s-dead:0:0"), List.of("s-dead:0:1"));
+            assertThat(properties(worker.receive(), "redriven")).isEmpty();
+            assertThat(worker.receive().text()).isEqualTo("next");
+
+            api.call("POST", "/group/seek?share=g&discard=true", "{'to':'2'}");
+
+            assertThat(worker.receive())
+                    .as("without its original, the copy runs, and is marked once")
+                    .matches(each -> properties(each, "unit").equals(List.of("kWh")))
+                    .matches(each -> properties(each, "redriven").equals(List.of("s-dead:0:1")));
         }
     }
 

@@ -40,9 +40,12 @@ public final class DeadLetterRequests {
     public Map<String, ?> list(ApiRequest request, SubscriptionFilter group)
             throws StreamException, ApiException {
         request.reserveForPayloads();
+        int maxPayload = request.number("max-payload", Integer.MAX_VALUE, 0, Integer.MAX_VALUE);
         DeadLetterService.Page page = page(request, group);
         Map<String, @Nullable Object> view = new LinkedHashMap<>();
-        view.put("items", page.letters().stream().map(DeadLetterViews::of).toList());
+        view.put(
+                "items",
+                page.letters().stream().map(each -> DeadLetterViews.of(each, maxPayload)).toList());
         view.put("total", page.total());
         view.put("next-cursor", page.next());
         view.put("stream", page.stream());

@@ -19,8 +19,13 @@ public final class DeadLetterViews {
 
     /** A letter with the history of its job. */
     public static Map<String, @Nullable Object> of(Letter letter) {
+        return of(letter, Integer.MAX_VALUE);
+    }
+
+    /** The same with at most so many bytes of its payload. */
+    static Map<String, @Nullable Object> of(Letter letter, int maxPayload) {
         StoredDeadLetter stored = letter.stored();
-        Map<String, @Nullable Object> view = new LinkedHashMap<>(original(letter));
+        Map<String, @Nullable Object> view = new LinkedHashMap<>(original(letter, maxPayload));
         view.put("job-id", stored.jobId());
         view.put("job-time", stored.jobId() == null ? null : time(stored.jobTime()));
         view.put("error", DeadLetterCause.of(stored.error()));
@@ -29,7 +34,7 @@ public final class DeadLetterViews {
     }
 
     /** A dead letter with the topic, publisher and properties of its original. */
-    private static Map<String, Object> original(Letter letter) {
+    private static Map<String, Object> original(Letter letter, int maxPayload) {
         StoredDeadLetter stored = letter.stored();
         Map<String, String> added = stored.added();
         Map<String, Object> view = new LinkedHashMap<>();
@@ -50,7 +55,11 @@ public final class DeadLetterViews {
             view.put("key", added.getOrDefault(Catalog.ORIGINAL_KEY, ""));
             view.put("origin", origin);
         }
-        MessageViews.putContent(view, stored.properties(), stored.record().payload());
+        byte[] payload = stored.record().payload();
+        MessageViews.putContent(view, stored.properties(), MessageViews.cut(payload, maxPayload));
+        if (payload.length > maxPayload) {
+            view.put("cut-from-bytes", payload.length);
+        }
         return view;
     }
 

@@ -1,9 +1,9 @@
 package io.rotamq.commands.bridge;
 
 import io.rotamq.commands.group.DeadLettersCommand;
+import io.rotamq.commands.group.LetterListing;
 import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.remote.DiscardOption;
-import io.rotamq.commands.remote.ListOptions;
 import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
@@ -243,17 +243,17 @@ public final class BridgesCommand extends RemoteCommand {
                             split = ",",
                             description = "Give these up; or all.")
                     @Nullable List<String> discard,
+            @Mixin LetterListing listing,
             @Mixin DiscardOption.Yes yes) {
         List<String> ids = redrive == null ? discard : redrive;
         if (ids == null) {
             return run(
                     api,
                     broker ->
-                            ListOptions.fetch(
+                            listing.fetch(
                                     broker,
                                     bridge.path("/dead-letters"),
                                     Map.of(),
-                                    "items",
                                     Integer.MAX_VALUE),
                     this::printLetters);
         }

@@ -38,6 +38,7 @@ public final class DeadLettersCommand extends JsonApiCommand {
     private static final List<String> ALL = List.of("all");
 
     @Mixin private GroupArguments group = new GroupArguments();
+    @Mixin private LetterListing listing = new LetterListing();
     @Mixin private WidthOption width = new WidthOption();
     @Mixin private DiscardOption.Yes yes = new DiscardOption.Yes();
 
@@ -123,7 +124,7 @@ public final class DeadLettersCommand extends JsonApiCommand {
             query.put("search", search);
             query.put("error", Objects.requireNonNullElse(error, ""));
             query.put("order", newestFirst ? "newest" : "oldest");
-            print(ListOptions.fetch(broker, GroupsCommand.GROUP + PATH, query, "items", limit));
+            print(listing.fetch(broker, GroupsCommand.GROUP + PATH, query, limit));
         }
     }
 

@@ -52,8 +52,8 @@ final class StreamFindCommand extends JsonApiCommand {
             names = "--from",
             paramLabel = "TIME",
             description =
-                    "An age such as 1h, or a time such as 2026-01-31 08:00 (UTC if it has no"
-                            + " zone).")
+                    "An age such as 1h, or a time such as 08:00 or 2026-01-31 08:00 (UTC if it has"
+                            + " no zone).")
     private @Nullable String from;
 
     @Option(names = "--to", paramLabel = "TIME", description = "The same; exclusive.")

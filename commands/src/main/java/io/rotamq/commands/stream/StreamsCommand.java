@@ -86,7 +86,8 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
     /** Names the zone in which a time is understood, unless it is given in UTC. */
     static void explainTime(CommandContext context, @Nullable String position) {
         if (position != null
-                && Position.parse(position).orElse(null) instanceof Position.Time time
+                && Position.parse(position, System.currentTimeMillis()).orElse(null)
+                        instanceof Position.Time time
                 && !position.endsWith("Z")) {
             context.err().println(Table.escapeControls(position) + " is " + time + " (UTC).");
         }

@@ -108,8 +108,8 @@ public final class StreamTables {
     }
 
     private static Table offsets(JsonNode partitions) {
-        int columns = partitions.path(0).has("slot") ? 6 : partitions.path(0).has("leader") ? 5 : 4;
-        String[] headers = {"PARTITION", "START", "END", "SIZE", "LEADER", "SLOT"};
+        int columns = partitions.path(0).has("slot") ? 7 : partitions.path(0).has("leader") ? 6 : 5;
+        String[] headers = {"PARTITION", "START", "END", "MESSAGES", "SIZE", "LEADER", "SLOT"};
         Table table = new Table(Arrays.copyOf(headers, columns));
         partitions.forEach(
                 each ->
@@ -120,6 +120,7 @@ public final class StreamTables {
                                                 "partition",
                                                 "start",
                                                 "end",
+                                                "messages",
                                                 "bytes",
                                                 "leader",
                                                 "slot"),

@@ -62,7 +62,7 @@ record Export(BrokerState state, List<AclRule> acl) {
     }
 
     private Map<String, ?> group(BrokerState.Group group, Catalog catalog) {
-        SubscriptionDefinition subscription = group.subscription();
+        SubscriptionDefinition subscription = group.subscription().withoutUnusedAffinity();
         StreamDefinition stream = catalog.find(group.stream()).orElseThrow();
         boolean own = !state.isConfigured(stream.name()) && StreamFields.isOwnedByItsGroup(stream);
         Map<String, String> fields = new LinkedHashMap<>();

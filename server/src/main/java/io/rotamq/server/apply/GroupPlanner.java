@@ -13,6 +13,7 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.stream.conversion.GroupConversion;
+import io.rotamq.server.stream.conversion.SubscriptionPatch;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -346,6 +347,9 @@ final class GroupPlanner {
     private Map<String, @Nullable Object> differentOptions(
             Existing group, Map<String, Object> present) {
         SubscriptionDefinition subscription = group.present().subscription();
+        if (subscription.type().label().equals(wantedOptions(group).get(DeclaredGroup.TYPE))) {
+            subscription = subscription.withoutUnusedAffinity();
+        }
         Map<String, String> before =
                 DeclaredGroup.texts(subscription.type(), subscription.options());
         before.putAll(BrokerState.defaultAdmission());
@@ -404,6 +408,7 @@ final class GroupPlanner {
             StreamDefinition stream = streamOf(group);
             SubscriptionDefinition next =
                     StreamOptions.subscription(query(group.wanted().group()), wantedOptions(group));
+            SubscriptionPatch.refuseUnusedAffinity(next);
             Map<String, Object> fields = StreamFields.of(stream);
             Catalog catalog = plan.catalog().merge(StreamOptions.stream(fields, ofGate));
             stream = catalog.get(stream.name());

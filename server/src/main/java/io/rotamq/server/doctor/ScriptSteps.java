@@ -29,6 +29,10 @@ final class ScriptSteps {
                             ask. `groups jobs --skip all` asks there too
                             """),
                     step(
+                            "letter-payloads",
+                            "Read payloads over 1 KiB from the list of `dead-letters --json`",
+                            "Add `--whole-payloads`"),
+                    step(
                             "shorter-bans",
                             "Shorten a ban by banning again",
                             "Run `rotamq clients unban` first"),

@@ -298,7 +298,7 @@ public final class GroupRoutes implements ApiModule {
             String field, Map<String, String> body, Predicate<Position> fits, String allowed)
             throws ApiException {
         String text = body.getOrDefault(field, "");
-        return Position.parse(text)
+        return Position.parse(text, SteadyClock.SYSTEM.wallMillis())
                 .filter(fits)
                 .orElseThrow(() -> ApiRequest.invalid(field, text, allowed));
     }

@@ -175,6 +175,7 @@ public record Pools(Streams streams, StreamService service) {
             throws StreamException {
         StreamDefinition present = serving(group);
         SubscriptionDefinition old = present.subscription(group).orElseThrow();
+        refuseIfLeft(group, old.changed().group());
         List<StreamDefinition> later = streams.catalog().laterStreams(old);
         StreamDefinition stream = later.isEmpty() ? present : later.getLast();
         List<String> different = new ArrayList<>();
@@ -207,6 +208,20 @@ public record Pools(Streams streams, StreamService service) {
                                     advice(group, stream, different, stated)));
         }
         return new Creation(stream, old, false, false, List.of());
+    }
+
+    /** A changing group still answers to its former filter, but gets no further jobs by it. */
+    private static void refuseIfLeft(SubscriptionFilter asked, SubscriptionFilter group)
+            throws StreamException {
+        if (!asked.equals(group)) {
+            throw StreamException.conflict(
+                    "%s has the new filter %s. To give it this one again: rotamq groups set %s --filter %s. For a second group, choose another name"
+                            .formatted(
+                                    asked,
+                                    group.filter(),
+                                    GroupName.of(group).argument(),
+                                    WorkerCommand.word(asked.filter().toString())));
+        }
     }
 
     /** The commands that give the group the options that differ. */

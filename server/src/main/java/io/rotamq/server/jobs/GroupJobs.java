@@ -16,6 +16,7 @@ import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -53,6 +54,17 @@ record GroupJobs(Streams streams, StreamDefinition stream, SubscriptionDefinitio
                                                         + " groups show, or make it durable with"
                                                         + " rotamq groups make-durable"));
         return new GroupJobs(streams, stream, stream.subscription(group).orElseThrow());
+    }
+
+    /** Whether the stream's log still has a job's place. */
+    boolean isRetained(JobSnapshot job) throws StreamException {
+        return BlockingCall.<StreamStatus>of(then -> streams.status(stream.name(), then))
+                .partitions()
+                .stream()
+                .anyMatch(
+                        each ->
+                                each.partition() == job.partition()
+                                        && each.start() <= job.offset());
     }
 
     JobId parse(String field, String text) throws StreamException {

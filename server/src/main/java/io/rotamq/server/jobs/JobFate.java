@@ -38,6 +38,12 @@ record JobFate(JobSnapshot job, @Nullable Found letter) {
             return new JobFate(first, null);
         }
         Found letter = latestLetter(jobs, letters, first);
+        if (letter != null && letter.decision() == Decision.DISCARDED && !jobs.isRetained(first)) {
+            // Its record may still be cached.
+            return new JobFate(
+                    JobSnapshot.finished(first.id(), first.partition(), first.offset(), null),
+                    letter);
+        }
         if (letter != null && letter.decision() != Decision.REDRIVEN) {
             return new JobFate(first, letter);
         }

@@ -84,12 +84,12 @@ final class JobViews {
         view.put("dead-letter", summary);
         if (fate.job().record() == null) {
             copy(letter, List.of("key", "topic", "publisher"), view);
-            copy(letter, CONTENT, view);
+            if (found.decision() != Decision.DISCARDED) {
+                copy(letter, CONTENT, view);
+            }
             view.put("time", letter.get("job-time"));
         }
-        if (fate.state().equals("dead") && found.decision() == Decision.DISCARDED) {
-            CONTENT.forEach(view::remove);
-        }
+
         if (fate.state().equals("dead")) {
             copy(letter, List.of("attempts", "history"), view);
             view.put("last-error", found.letter().stored().error());

@@ -14,6 +14,7 @@ import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.model.SubscriptionStatus.Progress;
 import io.rotamq.core.stream.model.TopicFilters;
 import io.rotamq.core.stream.seek.SeekRequest;
+import io.rotamq.formats.text.Durations;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +75,32 @@ final class LoweredLimits {
                             " in stream " + present.name()));
         }
         return losses;
+    }
+
+    /** Says for each group that the stream's new limits will also remove jobs that still wait. */
+    static List<String> laterLosses(StreamStatus stream, Retention before) {
+        Retention limits = stream.definition().retention();
+        boolean same =
+                limits.maxAge() == before.maxAge()
+                        && limits.maxBytes() == before.maxBytes()
+                        && limits.maxMessages() == before.maxMessages();
+        if (same || (limits.maxAge() == 0 && !limits.limitsSize())) {
+            return List.of();
+        }
+        String when =
+                limits.limitsSize()
+                        ? "at its limits"
+                        : "once they are " + Durations.exact(limits.maxAge()) + " old";
+        return stream.subscriptions().stream()
+                .map(
+                        group ->
+                                "From now on, stream %s removes the jobs of %s %s, also unfinished ones, of which there are %d now. To limit only finished jobs, use the group's --keep instead"
+                                        .formatted(
+                                                stream.definition().name(),
+                                                group.definition().group(),
+                                                when,
+                                                group.lag()))
+                .toList();
     }
 
     /** The age up to which a stream keeps finished jobs. */

@@ -68,7 +68,7 @@ public final class StreamMetrics implements MetricsSource {
     }
 
     private static void stream(MetricsSink sink, StreamStatus stream) {
-        sink.gauge("rotamq_stream_messages", "Messages retained", stream.messages());
+        sink.gauge("rotamq_stream_messages", "Messages retained", stream.unpurged());
         sink.gauge("rotamq_stream_bytes", "Bytes retained, before compression", stream.bytes());
         sink.counter("rotamq_stream_appended_total", "Messages stored", stream.appended());
         MetricsSink gate = sink.prefixed("rotamq_stream_gate_");

@@ -17,6 +17,7 @@ import io.rotamq.config.settings.StreamOptionViews;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DelayedStream;
 import io.rotamq.core.stream.model.Position;
+import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
@@ -180,27 +181,31 @@ public final class StreamRoutes implements ApiModule {
         Map<?, ?> options = new LinkedHashMap<>(body(request));
         Object flag = options.remove("dry-run");
         String name = name(request);
+        Retention before = streams.definition(name).retention();
         List<Loss> losses = losses(copy -> copy.update(name, options));
         if (flag != null && Seeks.isDryRun(Map.of("dry-run", flag.toString()))) {
             request.auditAs("dry run");
-            return view(streams.status(name), losses, "would give up");
+            return view(streams.status(name), before, losses, "would give up");
         }
         return Consent.of(request)
-                .run(() -> losses, () -> view(streams.update(name, options), losses, "give up"));
+                .run(
+                        () -> losses,
+                        () -> view(streams.update(name, options), before, losses, "give up"));
     }
 
-    private Map<String, Object> view(StreamStatus stream, List<Loss> losses, String verb) {
+    private Map<String, Object> view(
+            StreamStatus stream, Retention before, List<Loss> losses, String verb) {
         Map<String, Object> view = view(stream);
+        List<String> warnings = new ArrayList<>();
         if (!losses.isEmpty()) {
             view.put("losses", losses);
-            view.put(
-                    "warnings",
-                    List.of(
-                            "The lower limits of stream %s %s %s"
-                                    .formatted(
-                                            stream.definition().name(),
-                                            verb,
-                                            Loss.describe(losses))));
+            warnings.add(
+                    "The lower limits of stream %s %s %s"
+                            .formatted(stream.definition().name(), verb, Loss.describe(losses)));
+        }
+        warnings.addAll(LoweredLimits.laterLosses(stream, before));
+        if (!warnings.isEmpty()) {
+            view.put("warnings", warnings);
         }
         return view;
     }
@@ -351,7 +356,7 @@ public final class StreamRoutes implements ApiModule {
 
     /** An age becomes a time here, so that the answer can name it. */
     private static Position position(String key, String text) throws StreamException {
-        return Position.parse(text)
+        return Position.parse(text, SteadyClock.SYSTEM.wallMillis())
                 .map(each -> Position.absolute(each, SteadyClock.SYSTEM.wallMillis()))
                 .orElseThrow(
                         () ->

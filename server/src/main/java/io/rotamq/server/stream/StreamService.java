@@ -267,7 +267,7 @@ public final class StreamService {
     }
 
     /** Creates the listed subscriptions, or changes what the list names of them. */
-    private static StreamDefinition withSubscriptions(StreamDefinition stream, Object listed)
+    private StreamDefinition withSubscriptions(StreamDefinition stream, Object listed)
             throws StreamException {
         List<SubscriptionDefinition> parsed =
                 StreamOptions.stream(
@@ -283,7 +283,7 @@ public final class StreamService {
                     next.with(
                             old == null
                                     ? parsed.get(i)
-                                    : SubscriptionPatch.apply(old, stream, options));
+                                    : SubscriptionPatch.toStore(streams, old, stream, options));
         }
         return next;
     }
@@ -301,7 +301,7 @@ public final class StreamService {
             jobs.put(group, each.lag() + LaterJobs.read(streams, this, group).count());
         }
         change(current -> current.without(name));
-        log(LOG).info("Deleted stream {} with {} messages", name, last.messages());
+        log(LOG).info("Deleted stream {} with {} messages", name, last.unpurged());
         return jobs.entrySet().stream()
                 .mapToLong(each -> countDeleted(each.getKey(), each.getValue()))
                 .sum();
@@ -349,7 +349,8 @@ public final class StreamService {
                 current -> {
                     StreamDefinition stream = named(current, name);
                     SubscriptionDefinition old = subscription(current, name, group);
-                    SubscriptionDefinition next = SubscriptionPatch.apply(old, stream, request);
+                    SubscriptionDefinition next =
+                            SubscriptionPatch.toStore(streams, old, stream, request);
                     return current.with(stream.with(next));
                 });
         return status(name, group);

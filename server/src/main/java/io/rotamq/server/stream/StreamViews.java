@@ -27,7 +27,7 @@ public final class StreamViews {
         if (stream.definition().isRetiring()) {
             view.put("retiring", true);
         }
-        view.put("messages", stream.messages());
+        view.put("messages", stream.unpurged());
         view.put("bytes", stream.bytes());
         view.put("offsets", stream.partitions().stream().map(StreamViews::offsets).toList());
         view.put("unavailable-partitions", stream.unavailablePartitions());
@@ -115,6 +115,7 @@ public final class StreamViews {
         view.put("partition", partition.partition());
         view.put("start", partition.start());
         view.put("end", partition.end());
+        view.put("messages", partition.end() - partition.start() - partition.purged());
         view.put("bytes", partition.bytes());
         if (partition.leader() != null) {
             view.put("leader", partition.leader());

@@ -3,6 +3,7 @@ package io.rotamq.core.stream.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,5 +56,18 @@ class PositionTest {
             })
     void refusesWhatIsAmbiguousOrImpossible(String text) {
         assertThat(Position.parse(text)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "15:29, 2026-12-26T15:29:00Z",
+        "9:02:03 +01:00, 2026-12-26T08:02:03Z",
+        "00:30 Pacific/Auckland, 2026-12-26T11:30:00Z",
+        "25:00, ",
+        "09:02 Mars/Olympus, "
+    })
+    void aTimeWithoutADateMeansTodayInItsZone(String text, @Nullable String meaning) {
+        assertThat(Position.parse(text, NOW).map(Position::toString).orElse(null))
+                .isEqualTo(meaning);
     }
 }

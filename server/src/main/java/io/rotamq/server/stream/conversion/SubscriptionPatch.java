@@ -3,6 +3,8 @@ package io.rotamq.server.stream.conversion;
 import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.registry.NodeRecord;
+import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
@@ -16,10 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class SubscriptionPatch {
     private SubscriptionPatch() {}
 
-    /**
-     * The subscription with the options that the request names. All others are unchanged, but for
-     * an affinity that a new type does not have.
-     */
+    /** The subscription with the options that the request names. All others are unchanged. */
     public static SubscriptionDefinition apply(
             SubscriptionDefinition old, StreamDefinition stream, Map<?, ?> request)
             throws StreamException {
@@ -30,10 +29,32 @@ public final class SubscriptionPatch {
                     "share, filter and start cannot be changed here; rotamq groups set NAME"
                             + " --filter gives a group another filter, and seek moves it");
         }
-        if (next.type() != old.type() && !request.containsKey(GroupOption.AFFINITY.key())) {
-            next = next.withoutUnusedAffinity();
-        }
         return next.withPaused(old.paused());
+    }
+
+    /**
+     * The same for a change that will be stored. A type without an affinity keeps it unused, but
+     * cannot be given one.
+     */
+    public static SubscriptionDefinition toStore(
+            Streams streams, SubscriptionDefinition old, StreamDefinition stream, Map<?, ?> request)
+            throws StreamException {
+        SubscriptionDefinition next = apply(old, stream, request);
+        if (old.change() != null && old.changed().type() == SubscriptionType.KEY_SHARED) {
+            return next;
+        }
+        if (request.containsKey(GroupOption.AFFINITY.key())) {
+            refuseUnusedAffinity(next);
+        }
+        // A node of 1.2.0 would refuse every further change of the stream.
+        return streams.allNodesHave(NodeRecord.FEATURE_LEVEL) ? next : next.withoutUnusedAffinity();
+    }
+
+    public static void refuseUnusedAffinity(SubscriptionDefinition stated) throws StreamException {
+        if (!stated.equals(stated.withoutUnusedAffinity())) {
+            throw StreamException.invalid(
+                    stated.group() + ": " + stated.type().refusalOfAffinity());
+        }
     }
 
     /** Turns {@code strategy} into {@code type}, and says why other such options do not apply. */
