@@ -31,6 +31,11 @@ public record DisconnectReason(String name, String detail) {
         return new DisconnectReason(name, detail);
     }
 
+    /** Whether the broker disconnects with this code for a stop, a drain or a rebalance. */
+    public static boolean isPlanned(ReasonCode code) {
+        return code == ReasonCode.SERVER_SHUTTING_DOWN || code == ReasonCode.USE_ANOTHER_SERVER;
+    }
+
     /** The client sent a DISCONNECT with this code. */
     public static DisconnectReason ofClient(ReasonCode code) {
         return code == ReasonCode.SUCCESS

@@ -420,10 +420,7 @@ public final class ClientConnection implements AttachedClient {
 
     private void disconnect(ReasonCode reasonCode, Object reason, Finish finish) {
         inbound.finish(finish);
-        boolean planned =
-                reasonCode == ReasonCode.SERVER_SHUTTING_DOWN
-                        || reasonCode == ReasonCode.USE_ANOTHER_SERVER;
-        if (state != null && !closed && !planned) {
+        if (state != null && !closed && !DisconnectReason.isPlanned(reasonCode)) {
             loop.meter().refuse(Operation.CONNECTION, reasonCode, state.identity, reason);
         }
         if (state != null && reasonCode == ReasonCode.MAXIMUM_CONNECT_TIME) {
