@@ -155,7 +155,13 @@ declare namespace Api {
   interface GroupSummary extends GroupBase {
     members: number;
   }
+  interface AwayWorker {
+    "client-id": string;
+    jobs: number;
+    "lease-left-seconds": number;
+  }
   interface Group extends GroupBase {
+    away: AwayWorker[];
     disk?: Disk;
     limit?: QueueLimit | null;
     members: Member[];

@@ -153,6 +153,28 @@ test("redriving a dead letter that another admin has discarded is no success", a
   await button("Cancel", dialog).click();
 });
 
+test("a worker that has lost its connection is away while its lease lasts", async (t) => {
+  await api("POST", "/groups", { share: "render", filter: "render/#", lease: "50s" });
+  const properties = { userProperties: { "rotamq-lease": "0123456789abcdef" } };
+  async function join(heartbeat) {
+    const client = await connect(t, "gpu-3", { properties });
+    await client.subscribeAsync("$share/render/render/#", { qos: 1 });
+    return client.publish("$SYS/settle/heartbeat", `heartbeat ${heartbeat}`);
+  }
+  const worker = await join(1);
+  await api("POST", "/publish", { topic: "render/1", qos: 1 });
+  await eventually(() => worker.received.some(({ topic }) => topic === "render/1"), true);
+  worker.stream.destroy();
+
+  await open("group", { share: "render" });
+  const away = card("Away workers");
+  await eventually(async () => [await column("Worker", away), await column("Jobs", away)], [["gpu-3"], ["1"]]);
+  assert.match((await column("Lease left", away))[0], /^\d+ s$/);
+  await checkLayout("away");
+  await join(2);
+  await eventually(() => away.count(), 0);
+});
+
 // Last, because the first rule closes the broker.
 test("moving a rule that another admin has removed does not bring it back", async () => {
   await api("POST", "/acl", { topic: "a/#", force: true });

@@ -5,7 +5,7 @@ import { Rates, sum } from "../lib/rates.js";
 import { groupId, groupName } from "../lib/topics.js";
 import { Charts } from "./charts.js";
 import { dropsTable } from "./drops.js";
-import { partitionsCard, workersTable } from "./group-workers.js";
+import { awayCard, partitionsCard, workersTable } from "./group-workers.js";
 import { PagedList } from "./paged-list.js";
 import { bar, card, diskNotice, empty, limitNote, name, notice, stat, withCode } from "./widgets.js";
 
@@ -58,6 +58,7 @@ export class GroupOverview {
       figures(group, total),
       limitNote(group.limit),
       group.retries && h("p.muted", group.retries),
+      awayCard(group.away),
     );
     patch(
       this.#bottom,

@@ -37,6 +37,23 @@ function memberState(member) {
   return member["window-used"] === member.window ? badge("Window full", "warn") : badge("Available", "good");
 }
 
+/** @param {Api.AwayWorker[]} workers */
+export function awayCard(workers) {
+  return (
+    workers.length > 0 &&
+    card(
+      "Away workers",
+      table(workers, (worker) => worker["client-id"], {
+        Worker: (worker) => name(worker["client-id"]),
+        // After a restart or an election they are not known.
+        Jobs: (worker) => worker.jobs || null,
+        "Lease left": (worker) => duration(Math.ceil(worker["lease-left-seconds"])),
+      }),
+      h("div.pager", h("span.muted", "An away worker keeps its jobs until it is back or its lease ends.")),
+    )
+  );
+}
+
 /** @param {Api.Cursor[]} cursors */
 export function partitionsCard(cursors) {
   return card(

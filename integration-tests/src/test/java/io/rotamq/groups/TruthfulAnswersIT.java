@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.AckPacket;
 import io.rotamq.testkit.ApiBroker;
+import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.PublishPacket;
 import io.rotamq.testkit.RawClient;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -131,6 +133,24 @@ class TruthfulAnswersIT {
                 .contains("1 hour old, also unfinished ones, of which there are 3 now", "--keep");
         assertThat(group.cli("streams update NAME --max-age 2h").err()).contains("2 hours old");
         assertThat(group.cli("streams update NAME --max-age 0").err()).isEmpty();
+    }
+
+    @Test
+    void showNamesAWorkerThatIsAwayWithTheRestOfItsLease() {
+        TestGroup group = TestGroup.pool(api, "--key topic --lease 50s");
+        try (RawClient worker =
+                api.client(ConnectPacket.v5("gpu-3").user("rotamq-lease", "0123456789abcdef"))) {
+            worker.subscribe(group.subscription, 1);
+            worker.send(PublishPacket.of("$SYS/settle/heartbeat", "heartbeat 1"));
+            group.publish(1, 1);
+            group.await("/in-flight", 1);
+            assertThat(group.output("groups show NAME")).doesNotContain("AWAY");
+        }
+
+        group.await("/away/0/jobs", 1);
+
+        assertThat(group.output("groups show NAME"))
+                .containsPattern("AWAY WORKER +JOBS +LEASE LEFT\\Rgpu-3 +1 +[0-9.]+s");
     }
 
     private static JsonNode letter(TestGroup group, String flags) {

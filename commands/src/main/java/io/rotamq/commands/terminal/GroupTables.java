@@ -113,6 +113,10 @@ public final class GroupTables {
             out.println();
             members(group.path("members"), width, out);
         }
+        if (!group.path("away").isEmpty()) {
+            out.println();
+            away(group.path("away"), out);
+        }
         if (!group.path("jobs").isEmpty()) {
             out.println();
             Table jobs =
@@ -306,6 +310,19 @@ public final class GroupTables {
         width.listing()
                 .optional("CONNECTION", "QOS", "DELIVERED", "REDISPATCHED")
                 .print(table, out);
+    }
+
+    /** After a restart or an election, the jobs of a worker are not known. */
+    private static void away(JsonNode workers, PrintWriter out) {
+        Table table = new Table("AWAY WORKER", "JOBS", "LEASE LEFT");
+        for (JsonNode worker : workers.values()) {
+            table.add(
+                    text(worker, "client-id"),
+                    worker.path("jobs").asInt(0) == 0 ? "-" : text(worker, "jobs"),
+                    Figures.time(worker.path("lease-left-seconds")));
+        }
+        table.print(out);
+        out.println("An away worker keeps its jobs until it is back or its lease ends.");
     }
 
     public static void rules(JsonNode answer, PrintWriter out) {
