@@ -92,4 +92,38 @@ class ClusterLeaseTest extends LeaseContract<StreamCluster> {
         pass(2_000);
         assertThat(worker.isConnected()).isFalse();
     }
+
+    @Test
+    void aWorkerWhoseNodeIsCutOffTakesItsJobToAnother() {
+        declare(SubscriptionType.KEY_SHARED);
+        LeaseClient worker = busyAtThirdNode();
+        world.at("n2");
+        LeaseClient other = worker("b", 1);
+        world.isolate("n3");
+        pass(8_000);
+        assertThat(worker.isConnected()).isFalse();
+        world.at("n2");
+        worker.connect();
+        pass(20_000);
+        assertThat(other.seen).isEmpty();
+        assertThat(worker.stopping).isEmpty();
+        assertThat(worker.runningPayloads()).containsExactly("k:0");
+    }
+
+    @Test
+    void aWorkerWhoseNodeWasCutOffForLongerThanItsLeaseIsTold() {
+        declare(SubscriptionType.KEY_SHARED);
+        LeaseClient worker = busyAtThirdNode();
+        world.at("n2");
+        LeaseClient other = worker("b", 1);
+        StreamClient connection = worker.connection;
+        worker.connection = null;
+        world.isolate("n3");
+        pass(17_000);
+        assertThat(other.payloads()).containsExactly("k:0");
+        world.heal();
+        worker.connection = connection;
+        pass(3_000);
+        assertThat(worker.stopping).hasSize(1);
+    }
 }

@@ -3,9 +3,13 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.mqtt.UserProperty;
+import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leases on one broker, which may crash. */
 class StandaloneLeaseTest extends LeaseContract<StreamWorld> {
@@ -66,5 +70,49 @@ class StandaloneLeaseTest extends LeaseContract<StreamWorld> {
         pass(20_000);
         assertThat(other.payloads()).containsExactly("k:1");
         assertThat(world.status().lag()).isZero();
+    }
+
+    @Test
+    void aTokenThatIsTooShortIsRefused() {
+        world.connectProperties = List.of(new UserProperty("rotamq-lease", "1"));
+        assertThat(world.connect("a", 1, 0).connected).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"", "heartbeat", "heartbeat 1", "heartbeat -9", "heartbeat 99\nrunning a"})
+    void aMalformedHeartbeatIsRefusedAndChangesNothing(String heartbeat) {
+        declare(SubscriptionType.KEY_SHARED);
+        LeaseClient worker = busyWorker();
+        StreamClient connection = Objects.requireNonNull(worker.connection);
+        connection.publish("$SYS/settle/heartbeat", heartbeat, 1, -1);
+        world.settle();
+        assertThat(connection.refusals).singleElement().asString().contains("heartbeat N");
+        assertFinishesBothOnce(worker);
+    }
+
+    @Test
+    void aClaimOfJobsThatNeverExistedIsRefused() {
+        declare(SubscriptionType.KEY_SHARED);
+        LeaseClient worker = busyWorker();
+        worker.cut();
+        StreamClient.Seen job = worker.seen.getFirst();
+        worker.running.put("$SYS/settle/zz.0.1.0.0", job);
+        worker.running.put("$SYS/settle/0.zzzzzz.1.0.0", job);
+        worker.connect();
+        pass(500);
+        assertThat(worker.stopping)
+                .containsExactlyInAnyOrder("$SYS/settle/zz.0.1.0.0", "$SYS/settle/0.zzzzzz.1.0.0");
+    }
+
+    @Test
+    void aWorkerThatNeverClaimsIsDisconnected() {
+        declare(SubscriptionType.KEY_SHARED);
+        world.connectProperties = List.of(new UserProperty("rotamq-lease", "0123456789abcdef"));
+        StreamClient silent = world.consumer("a", 1);
+        world.publish(1, "k");
+        world.pass(31_000);
+        assertThat(silent.seen).isEmpty();
+        assertThat(silent.isClosed()).isTrue();
     }
 }
