@@ -75,9 +75,9 @@ class CaveatsTest {
             delimiter = '→',
             textBlock =
                     """
-                    cluster: {node: n1, replicas: 3} → cluster.node: has no effect without cluster.enabled: true; the same holds for cluster.replicas
-                    cluster: {enabled: true, node: a, adoption.delay: 5s} → without cluster.replicas
-                    cluster: {enabled: true, node: a, etcd.password: x} → without cluster.etcd.user
+                    cluster: {node: n1, replicas: 5} → cluster.node: has no effect without cluster.enabled: true; the same holds for cluster.replicas
+                    cluster: {enabled: true, node: a, replicas: 1, adoption.delay: 5s} → with cluster.replicas: 1
+                    cluster: {enabled: true, node: a, replicas: 1, etcd.password: x} → without cluster.etcd.user
                     storage: {enabled: false, sync: os} → without storage.enabled: true
                     storage.cold.local-age: 1h → without storage.cold.directory or storage.cold.s3.bucket
                     storage.cold: {directory: c, s3.region: eu-west-1} → without storage.cold.s3.bucket
@@ -124,7 +124,7 @@ class CaveatsTest {
                 "sharing: {enabled: false, max-attempts: 3}",
                 "sharing: {backlog: {overflow: reject_new, high-water: 5}, rules: [{share: a,"
                         + " backlog.overflow: slow}]}",
-                "websocket: {enabled: false, port: 8083}, cluster.replicas: 1",
+                "websocket: {enabled: false, port: 8083}, cluster.replicas: 3",
                 "sharing: {default-strategy: key_shared, rules: [{share: a, key: topic}]}",
                 "sharing: {key: topic, rules: [{share: a, strategy: key_shared}, {share: 'a*',"
                         + " max-attempts: 2}]}"

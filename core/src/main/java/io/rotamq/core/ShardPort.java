@@ -149,17 +149,9 @@ final class ShardPort implements LocalShard, GroupPort {
     }
 
     @Override
-    public @Nullable Receipts receipts() {
-        Cluster cluster = node.cluster();
-        return cluster == null ? null : cluster.replicated().receipts();
-    }
-
-    @Override
     public @Nullable Receipts sessionReceipts() {
         Cluster cluster = node.cluster();
-        return cluster == null || messageStore() == null
-                ? null
-                : cluster.replicated().storedReceipts();
+        return cluster == null ? null : cluster.replicated().receipts();
     }
 
     @Override
@@ -173,8 +165,8 @@ final class ShardPort implements LocalShard, GroupPort {
         return shared.retained().matching(filter);
     }
 
-    @Override
-    public boolean isReplicated() {
+    /** Whether another node may adopt this one. */
+    boolean isReplicated() {
         Cluster cluster = node.cluster();
         return cluster != null && cluster.settings().replicated();
     }
@@ -182,7 +174,7 @@ final class ShardPort implements LocalShard, GroupPort {
     @Override
     public boolean isAway(LongPredicate peer) {
         Cluster cluster = node.cluster();
-        return cluster != null && cluster.replicated().isAway(peer, now());
+        return cluster != null && cluster.replicated().isAway(peer);
     }
 
     @Override

@@ -270,8 +270,9 @@ class AdoptionTest {
         world.start("n1");
         world.pass(1_000);
 
-        assertThat(world.box("n2").cluster().replicated().contains("n1")).isFalse();
-        assertThat(connect("n2", "device").connack.reasonCode()).isEqualTo(ReasonCode.SUCCESS);
+        ClusterClient device = connect("n2", "device");
+        assertThat(device.connack.reasonCode()).isEqualTo(ReasonCode.SUCCESS);
+        assertThat(device.connack.sessionPresent()).isFalse();
     }
 
     @Test

@@ -90,7 +90,7 @@ class ClusterChurnTest {
                             settings.offlineMembers(),
                             GroupSettings.DEFAULTS.backlog(),
                             100);
-            world = new ClusterWorld(seed, 2, roomy, false, NODES);
+            world = new ClusterWorld(seed, 2, roomy, true, NODES);
         }
 
         void run() {

@@ -3,7 +3,6 @@ package io.rotamq.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.ClusterWorld.Box;
-import io.rotamq.core.cluster.transfer.KnownNodes;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
@@ -25,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ClusterDurableTest {
     private static final String GROUP = "$share/g/t";
 
-    private final ClusterWorld world = world(OfflineMembers.SKIP);
+    private ClusterWorld world = world(OfflineMembers.SKIP);
 
     private static ClusterWorld world(OfflineMembers offline) {
         GroupSettings settings =
@@ -148,6 +147,7 @@ class ClusterDurableTest {
 
     @Test
     void theBacklogOfAGroupThatNobodyKnowsAnyMoreIsDroppedAndCounted() {
+        world = new ClusterWorld(1, 2, GroupSettings.DEFAULTS, false, "n1", "n2");
         ClusterClient member = member(world, "n2", "member");
         member.drop();
         world.settle();
@@ -162,7 +162,7 @@ class ClusterDurableTest {
         world.restart("n1", killed);
         world.pass(35_000);
         assertThat(world.dropped()).as("while the member's node may return").isZero();
-        world.skip(KnownNodes.FORGET_MILLIS);
+        world.remove("n2");
         world.pass(35_000);
         assertThat(world.box("n1").dropped(DropReason.GROUP_ENDED)).isEqualTo(1);
         nothingIsLeft();

@@ -215,17 +215,23 @@ class ClusterFailureTest {
     }
 
     @Test
-    void atQos2ANodeThatDiesTakesTheMessageWithItAndThatIsCounted() {
+    void atQos2AMessageForANodeThatDiesWaitsUntilThatSaysWhetherItHasArrived() {
         member("n2", "first", 2);
         ClusterClient second = member("n3", "second", 2);
         world.links.hold("n1", "n2");
         publish(2, 1);
+        ClusterWorld.Box killed = world.box("n2");
         world.kill("n2");
+        world.links.release("n1", "n2");
         world.pass(5_000);
         assertThat(second.news()).isEmpty();
-        assertThat(world.box("n1").dropped(DropReason.UNCERTAIN)).isEqualTo(1);
+
+        world.restart("n2", killed);
+        world.pass(2_000);
+
+        assertThat(second.news()).containsExactly("0");
+        assertThat(world.dropped()).isZero();
         assertThat(world.box("n1").open()).isZero();
-        assertThat(world.box("n1").cluster().membership().liveNodes()).containsExactly("n3");
     }
 
     @Test
@@ -304,8 +310,8 @@ class ClusterFailureTest {
     }
 
     @Test
-    void plainMessagesForANodeThatStaysAwayAreGivenUpAndCounted() {
-        world.box("n2").client(0, "plain").subscribe("t", 1);
+    void plainMessagesForACleanSessionOnANodeThatStaysAwayAreGivenUpAndCounted() {
+        new ClusterClient(world.box("n2").node, 0, "plain").connect(100, 0).subscribe("t", 1);
         world.settle();
         world.links.cut("n1", "n2");
         world.settle();

@@ -3,7 +3,6 @@ package io.rotamq.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.link.Frame;
-import io.rotamq.core.port.Counter;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,8 +54,7 @@ class ClusterKeyQueueLossTest {
     void whatSurvivingMembersHaveHoldsItsKeyAfterTheNodeWithTheLanesIsKilled() {
         List<String> before = new ArrayList<>();
         followers.forEach(node -> before.addAll(held("at-" + node)));
-        pool.kill(keeper);
-        pool.pass(20_000);
+        loseForGood(keeper);
         assertThat(pool.keeper()).isIn(followers);
         publishEachKey();
         List<String> after = new ArrayList<>();
@@ -69,8 +67,7 @@ class ClusterKeyQueueLossTest {
     @Test
     void keysOfMembersOnANodeThatIsKilledAreFree() {
         publishEachKey();
-        pool.kill(followers.getLast());
-        pool.pass(20_000);
+        loseForGood(followers.getLast());
         everyKeyGoesOn(2);
         assertThat(pool.keeper()).isEqualTo(keeper);
     }
@@ -89,17 +86,28 @@ class ClusterKeyQueueLossTest {
     }
 
     @Test
-    void lanesThatANodeDoesNotSpeakOfOpenAfterAWhileAndThatIsCounted() {
+    void aNewOwnerWaitsForARegisteredNodeThatDoesNotReportItsKeys() {
+        everyKeyGoesOn(1);
         pool.world.links.lose(Frame.LanesHeld.class::isInstance);
-        pool.unordered();
-        pool.kill(keeper);
-        pool.pass(20_000);
+        loseForGood(keeper);
         publishEachKey();
-        assertThat(pool.world.total(Counter.CLUSTER_LANES_UNHEARD)).isPositive();
+        pool.pass(30_000);
+        assertThat(followers.stream().flatMap(node -> held("at-" + node).stream())).isEmpty();
+
+        pool.world.links.lose(null);
+        pool.pass(1_000);
+
         everyKeyGoesOn(2);
     }
 
-    /** The owner registers before it has given up waiting for that, or afterwards. */
+    private void loseForGood(String node) {
+        pool.kill(node);
+        pool.pass(5_000);
+        pool.world.remove(node);
+        pool.pass(15_000);
+    }
+
+    /** Until then the others wait for it, since its store may have older jobs. */
     @ParameterizedTest
     @ValueSource(longs = {1_500, 15_000})
     void anOwnerThatRegistersLastAfterAllLeasesHaveEndedLearnsWhichKeysAreHeld(long later) {
@@ -109,9 +117,8 @@ class ClusterKeyQueueLossTest {
         followers.forEach(this::allowRegistration);
         pool.pass(1_500);
         publishEachKey();
-        assertThat(followers.stream().flatMap(node -> held("at-" + node).stream())).hasSize(KEYS);
-
         pool.pass(later);
+        assertThat(NODES.stream().flatMap(node -> held("at-" + node).stream())).isEmpty();
         allowRegistration(keeper);
         pool.pass(1_500);
         publishEachKey();
@@ -124,15 +131,20 @@ class ClusterKeyQueueLossTest {
     }
 
     @Test
-    void anOwnerThatCannotRegisterAgainGoesOnServingItsOwnMembers() {
+    void anOwnerThatCannotRegisterAgainPausesUntilItCan() {
         pool.publish(keeper, "local", 1);
         pool.settle();
         pool.finish();
         NODES.forEach(this::loseLease);
         pool.pass(200);
         pool.publish(keeper, "local", 1);
-        pool.pass(6_000);
-        assertThat(held("at-" + keeper)).containsExactly("local 2");
+        pool.pass(20_000);
+        assertThat(pool.received.get("local")).containsExactly(0, 1);
+
+        NODES.forEach(this::allowRegistration);
+        pool.pass(3_000);
+
+        assertThat(pool.received.get("local")).containsExactly(0, 1, 2);
     }
 
     /** The node stays unregistered, because the registry refuses its writes. */

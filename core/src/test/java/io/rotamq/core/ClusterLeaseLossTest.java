@@ -71,14 +71,16 @@ class ClusterLeaseLossTest {
         assertThat(world.dropped()).isZero();
     }
 
-    /** Without stores no receipt says whether it arrived, and n2 cannot announce the member. */
+    /** n2 cannot announce the member, and so cannot commit the move. */
     @Test
     void anUnansweredMoveOfTheOnlyMemberDestroysNoBacklog() {
-        ClusterClient worker = moveTheOnlyMemberToANodeThatLosesItsLease();
+        moveTheOnlyMemberToANodeThatLosesItsLease();
         publish("3");
         world.pass(PAST_LEASE);
         world.box("n2").registry.setFull(false);
         world.links.lose(null);
+        world.pass(PAST_LEASE);
+        ClusterClient worker = world.box("n2").client(0, "worker");
         world.pass(PAST_LEASE);
         assertThat(worker.news()).containsExactly("1", "2", "3");
         assertThat(world.dropped()).isZero();
@@ -86,20 +88,21 @@ class ClusterLeaseLossTest {
     }
 
     @Test
-    void theMemberOfAnUnansweredMoveEndsIfItsNewNodeStaysAway() {
+    void theMemberOfAnUnansweredMoveStaysWithItsBacklogIfItsNewNodeStaysAway() {
         moveTheOnlyMemberToANodeThatLosesItsLease();
         world.kill("n2");
         world.pass(3 * GRACE);
-        assertThat(memberRecords()).isEmpty();
-        assertThat(world.box("n1").dropped(DropReason.GROUP_ENDED)).isEqualTo(2);
+
+        assertThat(subscriber("n1", "worker", GROUP, 3_600).news()).containsExactly("1", "2");
+        assertThat(world.dropped()).isZero();
     }
 
-    private ClusterClient moveTheOnlyMemberToANodeThatLosesItsLease() {
-        world = new ClusterWorld(1, 2, GroupSettings.DEFAULTS, false, "n1", "n2");
+    private void moveTheOnlyMemberToANodeThatLosesItsLease() {
+        world = new ClusterWorld(1, 2, GroupSettings.DEFAULTS, true, "n1", "n2");
         subscriber("n1", "worker", GROUP, 3_600).drop();
         publish("1", "2");
         world.links.hold("n1", "n2");
-        ClusterClient worker = world.box("n2").client(0, "worker");
+        world.box("n2").client(0, "worker");
         world.settle();
         world.box("n2").registry.setFull(true);
         world.links.lose(Frame.Moved.class::isInstance);
@@ -108,7 +111,6 @@ class ClusterLeaseLossTest {
         world.box("n2").registry.expireLease();
         world.pass(2 * PAST_LEASE);
         assertThat(world.box("n1").cluster().isLive("n2")).isFalse();
-        return worker;
     }
 
     @Test
@@ -150,11 +152,12 @@ class ClusterLeaseLossTest {
     }
 
     @Test
-    void aMemberThatReconnectsElsewhereHasTimeToSubscribeAndReplacesItsPlaceholder() {
+    void aMemberOfARemovedNodeHasTimeToSubscribeAndReplacesItsPlaceholder() {
         offlineMember(3_600);
         publish("1");
         world.kill("n2");
         world.pass(2 * GRACE);
+        world.remove("n2");
         ClusterClient worker = world.box("n1").client(0, "worker");
         world.pass(GRACE / 2);
         worker.subscribe(GROUP, 1);
@@ -183,10 +186,11 @@ class ClusterLeaseLossTest {
         subscriber("n2", "worker", GROUP, expiry);
         world.kill("n2");
         world.pass(PAST_LEASE);
+        world.remove("n2");
         publish("1", "2");
         world.pass(expiry * 1_000 + GRACE - PAST_LEASE);
         assertThat(world.dropped()).isZero();
-        world.pass(PAST_LEASE);
+        world.pass(2 * PAST_LEASE);
         assertThat(world.box("n1").dropped(DropReason.GROUP_ENDED)).isEqualTo(2);
         assertThat(world.box("n1").node.groups()).isZero();
         assertThat(memberRecords()).isEmpty();

@@ -78,7 +78,7 @@ class ClusterNodeChangeTest {
                         OfflineMembers.KEEP,
                         GroupSettings.DEFAULTS.backlog(),
                         100);
-        ClusterWorld busy = new ClusterWorld(1, 2, keep, false, "n1", "n2");
+        ClusterWorld busy = new ClusterWorld(1, 2, keep, true, "n1", "n2");
         ClusterClient member = new ClusterClient(busy.box("n2").node, 0, "m");
         member.connect(1, 3_600).stuck().subscribe(GROUP, 1);
         busy.settle();

@@ -22,7 +22,7 @@ class ClusterOrderTest {
     private static ClusterWorld world(StrategyName strategy) {
         GroupSettings settings =
                 SharedWorld.settings(strategy, OfflineMembers.SKIP, Overflow.SLOW, 1_000);
-        return new ClusterWorld(1, 2, settings, false, "n1", "n2", "n3");
+        return new ClusterWorld(1, 2, settings, true, "n1", "n2", "n3");
     }
 
     private ClusterClient member(String node, String id, int window) {

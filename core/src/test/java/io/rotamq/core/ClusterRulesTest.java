@@ -197,7 +197,10 @@ class ClusterRulesTest {
                     .containsExactly(
                             rule("g", StrategyName.STICKY), rule("*", StrategyName.RANDOM));
         }
-        assertThat(world.registries.values()).hasSize(2 + 3).containsKey(MARK);
+        assertThat(world.registries.values().keySet())
+                .filteredOn(key -> key.startsWith(MARK))
+                .hasSize(3)
+                .contains(MARK);
     }
 
     @Test
@@ -218,7 +221,7 @@ class ClusterRulesTest {
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
     void aRegistryThatLostItsDataGetsTheRulesFromTheNodesInTheirOrder(int seed) {
         ClusterWorld world =
-                new ClusterWorld(seed, 1, GroupSettings.DEFAULTS, false, "n1", "n2", "n3");
+                new ClusterWorld(seed, 1, GroupSettings.DEFAULTS, true, "n1", "n2", "n3");
         for (String share : List.of("g", "*", "h")) {
             set(world.box("n1"), share, StrategyName.RANDOM);
             world.settle();
@@ -235,7 +238,7 @@ class ClusterRulesTest {
     void allNodesEndWithTheSameRulesInTheSameOrder() {
         for (int seed = 1; seed <= 100; seed++) {
             ClusterWorld world =
-                    new ClusterWorld(seed, 1, GroupSettings.DEFAULTS, false, "n1", "n2", "n3");
+                    new ClusterWorld(seed, 1, GroupSettings.DEFAULTS, true, "n1", "n2", "n3");
             Random random = new Random(seed);
             outcomes.clear();
             int changes = 40;

@@ -98,7 +98,7 @@ class ClusterSizeTest {
         world.settle();
         Box again = world.start("n2");
         ClusterClient plain = again.client(0, "plain").subscribe("t", 1);
-        world.settle();
+        world.pass(100);
         box.client(0, "publisher").publish("t", 1, "now");
         world.settle();
         assertThat(plain.received).containsExactly("now");

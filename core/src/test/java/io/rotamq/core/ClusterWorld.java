@@ -1,6 +1,9 @@
 package io.rotamq.core;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.rotamq.core.adoption.Fencing;
+import io.rotamq.core.adoption.StoreRemoval;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterPorts;
 import io.rotamq.core.cluster.ClusterSettings;
@@ -29,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Several nodes under one clock, with a registry and streams between them that work in steps. A
@@ -45,7 +47,6 @@ public final class ClusterWorld {
     private final Map<String, Box> boxes = new LinkedHashMap<>();
     private final GroupSettings groups;
     private final int shards;
-    private final boolean durable;
 
     /** Rules that nodes have before they hear the registry. */
     public final Map<String, List<Rule>> earlierRules = new HashMap<>();
@@ -57,7 +58,7 @@ public final class ClusterWorld {
     public Authorizer authorizer = Authorizer.ALLOW_ALL;
 
     /** For the nodes that start from now on. */
-    public ClusterSettings cluster = SETTINGS;
+    public ClusterSettings cluster;
 
     /** For nodes that start from now on. */
     public CoreSettings.Paging paging = CoreSettings.Paging.OFF;
@@ -65,26 +66,28 @@ public final class ClusterWorld {
     public CoreSettings.Limits limits = CoreSettings.Limits.DEFAULTS;
     public CoreSettings.Sessions sessions = CoreSettings.Sessions.DEFAULTS;
 
-    /** What the disks say, for the nodes that start from now on; null if they say nothing. */
+    /** What the Raft groups say, for the nodes that start from now on; null if they name none. */
     public Set<String> statefulNodes;
 
     private long now = 1;
-    private long processes;
+
+    /** Above the incarnations of recorded stores. */
+    private long processes = 100;
 
     public ClusterWorld(int shards, String... nodes) {
-        this(1, shards, GroupSettings.DEFAULTS, false, nodes);
+        this(1, shards, GroupSettings.DEFAULTS, true, nodes);
     }
 
     /**
      * @param seed of the registry's steps
-     * @param durable whether the nodes have stores
+     * @param replicated whether the nodes have three replicas, and not one
      */
     public ClusterWorld(
-            long seed, int shards, GroupSettings groups, boolean durable, String... nodes) {
+            long seed, int shards, GroupSettings groups, boolean replicated, String... nodes) {
         this.registries = new SimRegistries(seed);
         this.groups = groups;
         this.shards = shards;
-        this.durable = durable;
+        this.cluster = replicated ? SETTINGS.withReplication() : SETTINGS;
         for (String node : nodes) {
             start(node);
         }
@@ -96,7 +99,7 @@ public final class ClusterWorld {
         public final String name;
         public final Node node;
         public final SimRegistry registry;
-        public final @Nullable MemoryStore store;
+        public final MemoryStore store;
 
         /** The rules that its groups obey, the oldest first. */
         public List<Rule> rules;
@@ -110,7 +113,7 @@ public final class ClusterWorld {
         private final BitSet awake = new BitSet();
         private boolean paused;
 
-        private Box(String name, @Nullable MemoryStore store, String adopter) {
+        private Box(String name, MemoryStore store, String adopter) {
             this.name = name;
             this.store = store;
             long incarnation = ++processes;
@@ -232,10 +235,10 @@ public final class ClusterWorld {
     }
 
     public Box start(String name) {
-        return start(name, durable ? new MemoryStore(10) : null);
+        return start(name, new MemoryStore(10));
     }
 
-    private Box start(String name, @Nullable MemoryStore store) {
+    public Box start(String name, MemoryStore store) {
         Box box = new Box(name, store, "");
         boxes.put(name, box);
         return box;
@@ -275,9 +278,7 @@ public final class ClusterWorld {
             for (int i = 0; i < shards; i++) {
                 box.shard(i).flush();
             }
-            if (box.store != null) {
-                box.store.run();
-            }
+            box.store.run();
             box.registry.close();
             kill(name);
         }
@@ -297,7 +298,7 @@ public final class ClusterWorld {
 
     /** A process that was killed starts anew from what it stored. */
     public Box restart(String name, Box killed) {
-        return start(name, killed.store == null ? null : killed.store.crash());
+        return start(name, killed.store.crash());
     }
 
     /** Another node recovers a killed one; {@link #stop} hands it over. */
@@ -307,9 +308,17 @@ public final class ClusterWorld {
         return box;
     }
 
+    /** An operator gives a dead node up, through one that runs. */
+    public void remove(String name) {
+        Box other =
+                boxes().stream().filter(box -> !box.name.equals(name)).findFirst().orElseThrow();
+        StoreRemoval.run(other.registry, name, recorded -> assertThat(recorded).isTrue());
+        settle();
+    }
+
     /** A paused process goes on after it was adopted and handed over. Its store commits nothing. */
     public void resumeFenced(Box paused) {
-        Objects.requireNonNull(paused.store).fail("fenced");
+        paused.store.fail("fenced");
         boxes.put(paused.name, paused);
         resume(paused.name);
     }
@@ -335,7 +344,7 @@ public final class ClusterWorld {
         boolean stepped = false;
         for (Box box : new ArrayList<>(boxes.values())) {
             stepped |= box.run();
-            stepped |= box.storing && box.store != null && box.store.run() > 0;
+            stepped |= box.storing && box.store.run() > 0;
         }
         boolean arrived = links.step();
         boolean agreed = registries.step();

@@ -8,14 +8,14 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Without replicas, a QoS 2 job is on its way to the owner of the key queues, which is lost. */
+/** With one replica, a QoS 2 job is on its way to the owner of the key queues, which is lost. */
 class DeliveryInDoubtOrderTest {
     private static final String GROUP = "$share/g/k/#";
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 
     private final ClusterWorld world =
             new ClusterWorld(
-                    1, 2, SharedWorld.settings(StrategyName.KEY_SHARED), true, "n1", "n2", "n3");
+                    1, 2, SharedWorld.settings(StrategyName.KEY_SHARED), false, "n1", "n2", "n3");
     private final String owner = RendezvousHash.owner(GROUP, NODES);
     private final String sender = owner.equals("n1") ? "n2" : "n1";
     private ClusterClient member;
@@ -48,17 +48,17 @@ class DeliveryInDoubtOrderTest {
     }
 
     @Test
-    void laterJobsGoOnIfTheOwnerIsDead() {
+    void laterJobsWaitForItWhileTheOwnerIsDead() {
         ClusterWorld.Box dead = world.box(owner);
         world.kill(owner);
         world.links.release(sender, owner);
         publisher.publish("k/a", 2, "2");
         world.pass(20_000);
-        assertThat(member.received).containsExactly("2");
+        assertThat(member.received).isEmpty();
 
         world.restart(owner, dead);
         world.pass(10_000);
 
-        assertThat(member.received).containsExactly("2", "1");
+        assertThat(member.received).containsExactly("1", "2");
     }
 }

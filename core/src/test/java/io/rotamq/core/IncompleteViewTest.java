@@ -201,12 +201,10 @@ class IncompleteViewTest {
     }
 
     @Test
-    void withoutReplicasAGroupWithoutMembersEndsAfterThePeerWait() {
+    void withOneReplicaTooAGroupWithoutMembersEndsOnceTheViewIsComplete() {
         ClusterWorld world = world(1, false, false);
         restartAfterItsMemberExpired(world);
-        world.pass(world.cluster.peerWait() - 2_000);
-        assertThat(world.dropped()).isZero();
-        world.pass(5_000);
+        world.pass(1_000);
 
         assertThat(world.box("n1").node.groups()).isZero();
         assertThat(world.box("n1").dropped(DropReason.GROUP_ENDED)).isEqualTo(1);
@@ -217,7 +215,7 @@ class IncompleteViewTest {
         ClusterWorld world = world(1, false, false);
         restartAfterItsMemberExpired(world);
         ClusterClient worker = world.box("n1").client(0, "worker");
-        world.pass(1_000);
+        world.settle();
         worker.ask(GROUP, "subscription-type", "exclusive");
         world.pass(2_000);
 

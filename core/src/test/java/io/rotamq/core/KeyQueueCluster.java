@@ -47,7 +47,7 @@ final class KeyQueueCluster {
 
     KeyQueueCluster(long seed, String... nodes) {
         random = new Random(seed);
-        world = new ClusterWorld(seed, 2, SETTINGS, false, nodes);
+        world = new ClusterWorld(seed, 2, SETTINGS, true, nodes);
     }
 
     ClusterClient member(String node, String id) {

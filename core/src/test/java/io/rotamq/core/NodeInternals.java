@@ -30,8 +30,6 @@ public final class NodeInternals {
         for (int i = 0; i < node.shards(); i++) {
             ClusterShard crossing = node.shard(i).clusterShard();
             open += crossing == null ? 0 : crossing.inFlight();
-            MigrationRouter moving = node.migration();
-            open += moving == null ? 0 : moving.shard(i).forwardedInFlight();
         }
         return open;
     }

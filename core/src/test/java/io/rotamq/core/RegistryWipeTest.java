@@ -14,13 +14,13 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The registry loses its data at any step of a replicated session's migration, or while all nodes
- * are down.
+ * The registry loses its data at any step of a session's migration, or while all nodes are down.
+ * Every second seed has one replica.
  */
 class RegistryWipeTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final int SEEDS =
-            Integer.getInteger("sim.seeds", Boolean.getBoolean("rotamq.full") ? 3_000 : 100);
+            Integer.getInteger("sim.seeds", Boolean.getBoolean("rotamq.full") ? 6_000 : 100);
 
     @Test
     void theSessionAndItsQueueSurvive() {
@@ -58,7 +58,8 @@ class RegistryWipeTest {
         Collections.shuffle(killed, random);
         for (ClusterWorld.Box box : killed) {
             // The last one may never come back.
-            boolean adopted = world.boxes().size() == 2 && random.nextBoolean();
+            boolean adopted =
+                    world.cluster.replicated() && world.boxes().size() == 2 && random.nextBoolean();
             if (adopted) {
                 world.adopt(box, killed.getFirst().name);
             } else {
@@ -128,10 +129,11 @@ class RegistryWipeTest {
     private static ClusterWorld start(long seed) {
         ClusterWorld world =
                 new ClusterWorld(seed, 2, SharedWorld.settings(StrategyName.KEY_SHARED), true);
-        world.cluster = new ClusterSettings(2_000, 1_000, 30_000, 2_000, 1_500, 100_000, true);
-        world.statefulNodes = Set.copyOf(NODES);
+        world.cluster =
+                new ClusterSettings(2_000, 1_000, 30_000, 2_000, 1_500, 100_000, seed % 2 == 0);
+        world.statefulNodes = world.cluster.replicated() ? Set.copyOf(NODES) : null;
         NODES.forEach(world::start);
-        world.pass(200);
+        world.pass(400);
 
         return world;
     }

@@ -59,6 +59,7 @@ class AnswersHoldOnAllNodesIT {
                 cluster:
                   enabled: true
                   node: %s
+                  replicas: 1
                   link: {port: 0, timeout: 10s}
                   agreement-wait: 30s
                   etcd: {lease-ttl: 60s, endpoints: '127.0.0.1:%d'}

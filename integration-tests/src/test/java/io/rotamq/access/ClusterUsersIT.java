@@ -121,7 +121,7 @@ class ClusterUsersIT {
                 ConfiguredBroker b =
                         new ConfiguredBroker(
                                 Files.createDirectories(directory.resolve("b")),
-                                "cluster: {enabled: true, node: b, link.port: 0, etcd.lease-ttl: 2s, etcd.endpoints: '127.0.0.1:%d'}"
+                                "cluster: {enabled: true, node: b, replicas: 1, link.port: 0, etcd.lease-ttl: 2s, etcd.endpoints: '127.0.0.1:%d'}"
                                         .formatted(network.port()))) {
             awaitLink(a, b);
             ConnectPacket ann = add(a, "ann");
@@ -170,9 +170,9 @@ class ClusterUsersIT {
                 awaitMirrored(a);
             }
         }
-        try (ConfiguredBroker diskless = node("c", "storage.enabled: false")) {
-            assertThat(login(diskless, ann)).isZero();
-            assertThat(login(diskless, bob)).isEqualTo(0x86);
+        try (ConfiguredBroker empty = node("c")) {
+            assertThat(login(empty, ann)).isZero();
+            assertThat(login(empty, bob)).isEqualTo(0x86);
         }
     }
 

@@ -139,7 +139,8 @@ class SharedFilesIT {
                                         "node.data=" + cluster.data(name),
                                         "node.shards=1",
                                         "cluster.bootstrap-wait=0s",
-                                        "storage.enabled=false",
+                                        "storage.sync=os",
+                                        "storage.reserve=0",
                                         "mqtt.port=0",
                                         "websocket.enabled=false",
                                         "tls.port=0"))

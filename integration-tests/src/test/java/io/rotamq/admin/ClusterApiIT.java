@@ -31,11 +31,14 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterApiIT {
     private static final String GROUP = "?share=g&filter=t";
 
-    static ApiBroker node(EtcdProcess etcd, String name, String... more) {
+    static ApiBroker node(EtcdProcess etcd, Path directory, String name, String... more) {
         return new ApiBroker(
                 Stream.concat(
                                 Stream.of(
+                                        "storage.enabled=true",
+                                        "node.data=" + directory.resolve(name),
                                         "cluster.enabled=true",
+                                        "cluster.replicas=1",
                                         "cluster.etcd.lease-ttl=20s", // outlasts a busy machine
                                         "cluster.agreement-wait=10s",
                                         "cluster.node=" + name,
@@ -48,8 +51,8 @@ class ClusterApiIT {
     @Test
     void oneNodeOperatesOnAnother(@TempDir Path directory) {
         try (EtcdProcess etcd = EtcdProcess.start(directory);
-                ApiBroker a = node(etcd, "a");
-                ApiBroker b = node(etcd, "b", "admin.enabled=false")) {
+                ApiBroker a = node(etcd, directory, "a");
+                ApiBroker b = node(etcd, directory, "b", "admin.enabled=false")) {
             a.awaitValue("/cluster", "/nodes/1/node", "b");
             RawClient worker = b.worker("c1", "$share/g/t");
             RawClient near = a.client("c2");
@@ -116,8 +119,8 @@ class ClusterApiIT {
     @Test
     void oneNodeShowsTheJobsOfAnotherAndPausesTheGroupThere(@TempDir Path directory) {
         try (EtcdProcess etcd = EtcdProcess.start(directory);
-                ApiBroker a = node(etcd, "a");
-                ApiBroker b = node(etcd, "b")) {
+                ApiBroker a = node(etcd, directory, "a");
+                ApiBroker b = node(etcd, directory, "b")) {
             a.awaitValue("/cluster", "/nodes/1/node", "b");
             RawClient worker = b.worker("w", "$share/g/t");
             RawClient publisher = b.client("publisher");
@@ -148,18 +151,8 @@ class ClusterApiIT {
     @Tag("full")
     void everyNodeShowsTheWholeOfADurableGroup(@TempDir Path directory) {
         try (EtcdProcess etcd = EtcdProcess.start(directory);
-                ApiBroker a =
-                        node(
-                                etcd,
-                                "a",
-                                "storage.enabled=true",
-                                "node.data=" + directory.resolve("a"));
-                ApiBroker b =
-                        node(
-                                etcd,
-                                "b",
-                                "storage.enabled=true",
-                                "node.data=" + directory.resolve("b"))) {
+                ApiBroker a = node(etcd, directory, "a");
+                ApiBroker b = node(etcd, directory, "b")) {
             a.awaitValue("/cluster", "/nodes/1/node", "b");
             RawClient worker = b.worker("w", "$share/g/t/+");
             a.awaitValue("/groups", "/items/0/connected", 1);

@@ -136,8 +136,8 @@ class LossesIT {
     @Test
     void anyNodeShowsAndDismissesTheLossesOfAnother(@TempDir Path directory) {
         try (EtcdProcess etcd = EtcdProcess.start(directory);
-                ApiBroker a = node(etcd, "a");
-                ApiBroker b = node(etcd, "b")) {
+                ApiBroker a = ClusterApiIT.node(etcd, directory, "a");
+                ApiBroker b = ClusterApiIT.node(etcd, directory, "b")) {
             a.awaitValue("/cluster", "/nodes/1/node", "b");
             lose(b, "backend", "orders", 4);
             a.awaitValue("/overview", "/losses/0/messages", 4);
@@ -145,14 +145,5 @@ class LossesIT {
                     .isEqualTo("backend");
             assertThat(b.get("/overview").path("losses")).isEmpty();
         }
-    }
-
-    private static ApiBroker node(EtcdProcess etcd, String name) {
-        return new ApiBroker(
-                "cluster.enabled=true",
-                "cluster.etcd.lease-ttl=30s", // outlasts a busy machine
-                "cluster.node=" + name,
-                "cluster.link.port=0",
-                "cluster.etcd.endpoints=" + etcd.endpoint());
     }
 }

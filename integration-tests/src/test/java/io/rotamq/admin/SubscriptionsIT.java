@@ -169,8 +169,8 @@ class SubscriptionsIT {
     @Test
     void coversAllNodes(@TempDir Path directory) {
         try (EtcdProcess etcd = EtcdProcess.start(directory);
-                ApiBroker a = ClusterApiIT.node(etcd, "a");
-                ApiBroker b = ClusterApiIT.node(etcd, "b")) {
+                ApiBroker a = ClusterApiIT.node(etcd, directory, "a");
+                ApiBroker b = ClusterApiIT.node(etcd, directory, "b")) {
             a.awaitValue("/cluster", "/nodes/1/node", "b");
             b.awaitValue("/cluster", "/nodes/1/node", "b");
             b.worker("worker", "$share/g/s/+");

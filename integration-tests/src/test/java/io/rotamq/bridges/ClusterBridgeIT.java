@@ -67,6 +67,7 @@ class ClusterBridgeIT {
                         directory.resolve(name),
                         yaml,
                         "cluster.enabled=true",
+                        "cluster.replicas=1",
                         "cluster.prefix=/" + cluster + "/",
                         "cluster.node=" + name,
                         "cluster.link.port=0",

@@ -101,10 +101,9 @@ class CrossNodeKeyOrderIT {
 
     @Test
     @DisplayName(
-            "when the node with the lanes is killed keys stay held, and what waited there comes"
-                    + " late")
+            "when the node with the lanes is killed the group waits for it, and keeps its order")
     @Tag("full") // waits for the lease; simulated in ClusterKeyQueueLossTest
-    void goesOnWithoutTheKeeperAndLosesNothing() {
+    void waitsForTheKeeperAndLosesNothing() {
         RawClient member = nodes.n1.client(ConnectPacket.v5(Fresh.id()).lasting(600));
         member.subscribe(group, 1);
         RawClient atKeeper = nodes.n3.v5();
@@ -115,16 +114,17 @@ class CrossNodeKeyOrderIT {
 
         nodes.n3.kill();
         publish(publishers.getLast(), "held", 3);
-        publish(publishers.getLast(), "free", 1);
-        assertThat(finishNext(member)).isEqualTo("free 1");
+        await().atMost(PATIENCE)
+                .until(() -> !nodes.n1.peer(nodes.n3).path("registered").asBoolean());
         member.acknowledge(held);
-        assertThat(finishNext(member)).isEqualTo("held 3");
 
         nodes.n3.start();
         nodes.awaitWhole();
-        String late = finishNext(member);
+
+        String next = finishNext(member);
         // That the first had been taken may not have been on its disk yet.
-        assertThat(late.equals("held 1") ? finishNext(member) : late).isEqualTo("held 2");
+        assertThat(next.equals("held 1") ? finishNext(member) : next).isEqualTo("held 2");
+        assertThat(finishNext(member)).isEqualTo("held 3");
     }
 
     private static String finishNext(RawClient member) {

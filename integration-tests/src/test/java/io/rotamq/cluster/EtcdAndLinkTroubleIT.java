@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.core.port.Counter;
+import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.Await;
 import io.rotamq.testkit.BrokerProcess;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EtcdAndLinkTroubleIT {
     private static final String GROUP = "$share/pool/jobs";
     private static final ConnectPacket WORKER = ConnectPacket.v5("worker").lasting(3_600);
+    private static final int SERVER_UNAVAILABLE = 0x88;
     private static final int QUOTA_EXCEEDED = 0x97;
 
     @TempDir private Path directory;
@@ -68,7 +70,8 @@ class EtcdAndLinkTroubleIT {
     }
 
     @Test
-    void aGroupKeepsCollectingAfterItsMembersNodeIsKilled() throws IOException {
+    void aKilledNodesClientIsRefusedUntilTheNodeIsRemovedAndItsGroupKeepsCollecting()
+            throws IOException {
         startEtcd();
         TestBroker n1 = node("N1");
         RawClient publisher = n1.v5();
@@ -85,7 +88,18 @@ class EtcdAndLinkTroubleIT {
         eventually(() -> assertThat(metric(n1, "peers")).isZero());
         eventually(() -> assertThat(log.text()).containsPattern("node_lost.*N2"));
         publish(publisher, 200, 400);
-        RawClient worker = n1.client(WORKER);
+        RawClient refused = n1.open();
+        refused.send(WORKER);
+        assertThat(refused.read(Duration.ofSeconds(30)).code()).isEqualTo(SERVER_UNAVAILABLE);
+
+        try (Admin admin = n1.admin()) {
+            assertThat(Cli.run("cluster", "remove", "N2", "--admin", admin.url()).err())
+                    .contains("N2 has the only copy of its sessions");
+            assertThat(Cli.run("cluster", "remove", "N2", "--force", "--admin", admin.url()).out())
+                    .contains("N2 is removed");
+        }
+        RawClient worker = n1.open();
+        assertThat(worker.connect(WORKER).sessionPresent()).isFalse();
         worker.subscribe(GROUP, 1);
         assertThat(worker.receive(400)).map(Received::text).isEqualTo(numbers(0, 400));
     }
@@ -113,9 +127,11 @@ class EtcdAndLinkTroubleIT {
         etcd.wipe();
         etcd.restart();
 
+        // N1 listens only after a while, since it waits for N2.
         try (BrokerProcess n1 = process("N1");
                 Admin admin = n1.admin()) {
-            eventually(() -> assertThat(admin.metric("rotamq_sessions")).isZero());
+            assertThat(admin.ready().text()).contains("waiting for the sessions of N2");
+            assertThat(admin.metric("rotamq_sessions")).isZero();
             try (BrokerProcess n2 = process("N2");
                     RawClient worker = RawClient.connect(n2.port())) {
                 worker.connect(WORKER);
@@ -285,6 +301,7 @@ class EtcdAndLinkTroubleIT {
         Stream<String> common =
                 Stream.of(
                         "cluster.enabled=true",
+                        "cluster.replicas=1",
                         "cluster.node=" + name,
                         "cluster.link.port=0",
                         "cluster.etcd.lease-ttl=60s",
@@ -293,7 +310,9 @@ class EtcdAndLinkTroubleIT {
     }
 
     private TestBroker node(String name, String... more) {
-        brokers.add(TestBroker.administered(settings(name, more)));
+        Stream<String> admin = Stream.of("admin.enabled=true", "admin.port=0");
+        String[] all = Stream.concat(admin, Stream.of(settings(name, more))).toArray(String[]::new);
+        brokers.add(TestBroker.durable(directory.resolve(name), all));
         awaitLinked();
         return brokers.getLast();
     }

@@ -58,7 +58,8 @@ class NetworkPartitionIT {
     @Tag("C121")
     @DisplayName("a node that is cut off serves its own; a client that went over has one owner")
     void servesItsOwnAndGivesUpWhoWentOver() {
-        ConnectPacket connect = ConnectPacket.v5(Fresh.id()).lasting(3_600);
+        // With one replica, the client of a stored session would be refused.
+        ConnectPacket connect = ConnectPacket.v5(Fresh.id());
         RawClient ghost = nodes.n1.client(connect);
         ghost.subscribe(crew.topic, 1);
         Consumer own = crew.member(nodes.n1, "g");

@@ -141,13 +141,14 @@ class NodeFailureIT {
 
     @Test
     @Tag("C125")
-    @DisplayName("clients of a killed node are served elsewhere within two seconds")
+    @DisplayName(
+            "clients of a killed node without stored sessions are served elsewhere within two"
+                    + " seconds")
     @Tag("full") // the short run pauses the node instead
     void servesTheClientsOfAKilledNode() {
         List<ConnectPacket> connects = new ArrayList<>();
-        for (int i = 0; i < 10; i++) {
+        for (int i = 0; i < 20; i++) {
             connects.add(ConnectPacket.v5(Fresh.id()));
-            connects.add(ConnectPacket.v5(Fresh.id()).lasting(3_600));
         }
         connects.forEach(connect -> crew.member(nodes.n3, "g", connect));
         nodes.n3.kill();
@@ -245,9 +246,11 @@ class NodeFailureIT {
 
     @Test
     @Tag("C122")
-    @DisplayName("a client whose node stands still is served elsewhere at once, and only there")
+    @DisplayName(
+            "a clean session's client whose node stands still is served elsewhere at once, and only"
+                    + " there")
     void isServedElsewhereWhileItsNodeStandsStill() {
-        ConnectPacket connect = ConnectPacket.v5(Fresh.id()).lasting(3_600);
+        ConnectPacket connect = ConnectPacket.v5(Fresh.id());
         RawClient old = nodes.n3.client(connect);
         nodes.n3.suspend();
         RawClient client = nodes.n2.open();
@@ -258,32 +261,41 @@ class NodeFailureIT {
         } finally {
             nodes.n3.unsuspend();
         }
+
         old.expectDisconnect(0x8E);
         assertThat(client.isOpen()).isTrue();
     }
 
     @Test
     @Tag("C122")
-    @DisplayName("a node that stood still past its lease gives up what others took meanwhile")
-    void isFencedWhenItGoesOn() {
+    @DisplayName("a stored session waits for its node, which stood still past its lease")
+    void keepsItsSessionsWhileItStandsStill() {
         ConnectPacket connect = ConnectPacket.v5(Fresh.id()).lasting(3_600);
         RawClient old = nodes.n3.client(connect);
         old.subscribe(crew.topic, 1);
         Feed feed = crew.feed(nodes.n1, "p");
         nodes.n3.suspend();
-        RawClient client;
+        RawClient client = nodes.n2.open();
         try {
             await().atMost(DETECTION)
                     .until(() -> !nodes.n1.peer(nodes.n3).path("registered").asBoolean());
-            client = nodes.n2.client(connect);
-            client.subscribe(crew.topic, 1);
             feed.publish(20);
+            client.send(connect);
+            assertThat(client.read(DETECTION).code()).as("server unavailable").isEqualTo(0x88);
         } finally {
             nodes.n3.unsuspend();
         }
-        old.expectDisconnect(0x8E);
+
         nodes.awaitWhole();
+        await().atMost(DETECTION)
+                .until(() -> nodes.n2.peer(nodes.n3).path("registered").asBoolean());
+        RawClient back = nodes.n2.open();
+        assertThat(back.connect(connect).sessionPresent()).isTrue();
         feed.publish(20);
-        eachOnce(feed.sent(), crew.take(client));
+        Consumer consumer = crew.take(back);
+        await().untilAsserted(
+                        () ->
+                                assertThat(Balance.missing(feed.sent(), List.of(consumer)))
+                                        .isEmpty());
     }
 }

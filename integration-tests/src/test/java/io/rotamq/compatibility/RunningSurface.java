@@ -107,6 +107,7 @@ final class RunningSurface {
                 List.of(),
                 "--data=" + name,
                 "--set=cluster.enabled=true",
+                "--set=cluster.replicas=1",
                 "--set=cluster.etcd.lease-ttl=30s", // outlasts a busy machine
                 "--set=cluster.node=" + name,
                 "--set=cluster.link.port=" + FreePort.take(),

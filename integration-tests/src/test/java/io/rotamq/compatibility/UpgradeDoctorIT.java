@@ -96,6 +96,7 @@ class UpgradeDoctorIT {
                 .containsEntry("admin-host", file + ":2: admin.host is 0.0.0.0")
                 .containsEntry("gate-key", file + ":7: streams[1]")
                 .containsKeys("offline-grace", "plaintext-cluster", "anonymous-proxy")
+                .containsKeys("default-replicas", "one-replica")
                 .containsKeys("group-type", "qos-0", "dead-letters");
     }
 

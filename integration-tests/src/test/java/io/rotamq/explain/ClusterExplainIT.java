@@ -55,6 +55,7 @@ class ClusterExplainIT {
                 "admin.enabled=true",
                 "admin.port=0",
                 "cluster.enabled=true",
+                "cluster.replicas=1",
                 "cluster.etcd.lease-ttl=30s", // outlasts a busy machine
                 "cluster.node=" + name,
                 "cluster.link.port=0",

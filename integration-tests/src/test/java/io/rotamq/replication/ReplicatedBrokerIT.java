@@ -40,6 +40,7 @@ class ReplicatedBrokerIT {
                             "admin.enabled=true",
                             "admin.port=0",
                             "cluster.enabled=true",
+                            "cluster.replicas=1",
                             "cluster.link.port=0",
                             "cluster.prefix=/" + UUID.randomUUID() + "/",
                             "cluster.etcd.endpoints=" + etcd.endpoint()));
@@ -132,7 +133,7 @@ class ReplicatedBrokerIT {
         assertThatThrownBy(() -> node("a", "cluster.node=renamed"))
                 .hasMessageContaining("belongs to the node \"a\"");
         assertThatThrownBy(() -> node("a", "storage.enabled=false"))
-                .hasMessageContaining("replication needs storage.enabled");
+                .hasMessageContaining("every node of a cluster needs a store");
         assertThatThrownBy(() -> node("a", "cluster.replication.advertise=127.0.0.1:70000"))
                 .hasMessageContaining("is not host, host:port");
     }

@@ -210,6 +210,7 @@ class SlotsIT {
                 "admin.enabled=true",
                 "admin.port=0",
                 "cluster.enabled=true",
+                "cluster.replicas=1",
                 "cluster.etcd.lease-ttl=30s", // outlasts a busy machine
                 "cluster.node=n1",
                 "cluster.link.port=0",

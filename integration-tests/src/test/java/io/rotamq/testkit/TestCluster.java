@@ -63,6 +63,8 @@ public class TestCluster implements AutoCloseable {
         this.etcd = etcd;
         if (etcd != null) {
             this.settings.add("cluster.enabled=true");
+            this.settings.add(
+                    "cluster.replicas=1"); // cheaper, for the tests that do not ask for three
             this.settings.add("cluster.link.port=0");
             this.settings.add("cluster.etcd.endpoints=" + etcd.endpoint());
         }

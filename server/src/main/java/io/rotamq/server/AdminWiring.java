@@ -300,6 +300,7 @@ final class AdminWiring {
         all.add(new SharingRoutes(groups, groupRoutes));
         all.add(
                 new ReplicationRoutes(
+                        node.cluster(),
                         membership == null ? null : membership.replication(),
                         NodeServices.of(configuration)::etcd));
         added.forEach(factory -> all.addAll(factory.apply(nodes)));

@@ -105,15 +105,14 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
                                 : advertised,
                         link.port(),
                         AdvertisedAddress.localAddresses());
-        ClusterReplication replication =
-                configuration.storage().enabled() ? replication(settings, services, address) : null;
+        ClusterReplication replication = replication(settings, services, address);
         ClusterPorts ports =
                 new ClusterPorts(
                         settings.node(),
                         incarnation,
                         address,
                         software,
-                        replication == null ? registry : replication.guard(registry),
+                        replication.guard(registry),
                         link,
                         ClusterConfiguration.core(settings));
         ClusterMembership membership = new ClusterMembership(registry, link, ports);
@@ -122,26 +121,29 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
         if (settings.replication().replicas() == 1) { // a replicated store waits for etcd anyway
             membership.services.etcd().ifPresent(own -> own.awaitFirstQuorum(ETCD_START));
         }
+        membership.refuseOlderPeers(settings);
         return membership;
+    }
+
+    private void refuseOlderPeers(ClusterSettings settings) throws StartException {
+        // A replicated node does not wait for its own etcd here, which may need it for a quorum.
+        if (!settings.peers().supervisedEtcd() || settings.replication().replicas() == 1) {
+            try {
+                OlderPeers.refuse(registry, settings.etcd().leaseTtl());
+            } catch (StartException e) {
+                close();
+                throw e;
+            }
+        }
     }
 
     private static EtcdRegistry openRegistry(ClusterSettings settings, NodeServices services)
             throws StartException {
-        EtcdRegistry registry;
         try {
-            registry = new EtcdRegistry(ClusterConfiguration.etcd(settings, services));
+            return new EtcdRegistry(ClusterConfiguration.etcd(settings, services));
         } catch (IllegalArgumentException e) {
             throw new StartException("cluster.etcd: " + e.getMessage(), e);
         }
-        try {
-            if (!settings.peers().supervisedEtcd()) { // older releases cannot run one
-                OlderPeers.refuse(registry, settings.etcd().leaseTtl());
-            }
-        } catch (StartException e) {
-            registry.close();
-            throw e;
-        }
-        return registry;
     }
 
     private static void awaitAdmission(Configuration configuration) throws StartException {
@@ -170,7 +172,7 @@ final class ClusterMembership implements Membership, MetricsSource, AutoCloseabl
                                         configured, port, AdvertisedAddress.localAddresses()));
     }
 
-    /** Null without storage. {@link DataStore} starts and closes it. */
+    /** Null for an adopted node. {@link DataStore} starts and closes it. */
     @Nullable ClusterReplication replication() {
         return replication;
     }

@@ -7,10 +7,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a node out of a cluster in which a release older than the previous one still runs. */
+/**
+ * Keeps a node out of a cluster in which a release older than the previous one still runs, or the
+ * previous one with one replica, whose sessions move by another protocol.
+ */
 final class OlderPeers {
     private static final Logger LOG = LoggerFactory.getLogger(OlderPeers.class);
     private static final Duration POLL = Duration.ofMillis(500);
@@ -25,32 +29,52 @@ final class OlderPeers {
      * that was killed stays registered for its lease, so this waits that long.
      */
     static void refuse(EtcdRegistry registry, Duration lease) throws StartException {
-        List<String> older = find(registry);
-        if (older.isEmpty()) {
+        String problem = find(registry);
+        if (problem == null) {
             return;
         }
         Duration wait = lease.plus(MARGIN);
-        LOG.info("Waiting up to {} s for older nodes to leave: {}", wait.toSeconds(), older);
+        LOG.info("Waiting up to {} s for older nodes to leave: {}", wait.toSeconds(), problem);
         for (long end = System.nanoTime() + wait.toNanos();
-                !older.isEmpty();
-                older = find(registry)) {
+                problem != null;
+                problem = find(registry)) {
             if (System.nanoTime() - end >= 0) {
-                throw new StartException(problem(older), null);
+                throw new StartException(problem, null);
             }
             LockSupport.parkNanos(POLL.toNanos());
         }
     }
 
-    /** None if etcd does not answer: the link refuses those that show up later. */
-    private static List<String> find(EtcdRegistry registry) {
-        List<String> names = new ArrayList<>();
+    /** Null if there is no problem, or etcd does not answer. */
+    private static @Nullable String find(EtcdRegistry registry) {
+        List<String> older = new ArrayList<>();
+        List<String> previous = new ArrayList<>();
         for (var entry : registry.list(new RegistryKey.OfNode("").text()).orElse(List.of())) {
-            if (RegistryKey.parse(entry.key()) instanceof RegistryKey.OfNode(String node)
-                    && NodeRecord.parse(entry.value()).isTooOld()) {
-                names.add(node);
+            if (RegistryKey.parse(entry.key()) instanceof RegistryKey.OfNode(String node)) {
+                NodeRecord record = NodeRecord.parse(entry.value());
+                if (record.isTooOld()) {
+                    older.add(node);
+                } else if (record.featureLevel() < NodeRecord.FEATURE_LEVEL) {
+                    previous.add(node);
+                }
             }
         }
-        return names;
+        if (!older.isEmpty()) {
+            return problem(older);
+        }
+        previous.removeIf(node -> mayBeReplicated(registry, node));
+        return previous.isEmpty()
+                ? null
+                : "%s runs release 1.2.0 with one replica, and cannot share a cluster with this one: stop all nodes before you upgrade them, or first set cluster.replicas to 3 on 1.2.0"
+                        .formatted(String.join(", ", previous));
+    }
+
+    /** That release records only replicated stores. */
+    private static boolean mayBeReplicated(EtcdRegistry registry, String node) {
+        String key = new RegistryKey.OfStore(node).text();
+        return registry.list(key)
+                .map(found -> found.stream().anyMatch(each -> each.key().equals(key)))
+                .orElse(true);
     }
 
     static String problem(List<String> older) {

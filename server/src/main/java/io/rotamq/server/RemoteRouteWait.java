@@ -36,7 +36,9 @@ final class RemoteRouteWait {
         Cluster cluster = Objects.requireNonNull(node.cluster());
         long begun = System.nanoTime();
         while (!cluster.isViewComplete()) {
-            String obstacle = cluster.replicated().admissionObstacle();
+            // Null while it has not heard from etcd at all.
+            String obstacle =
+                    cluster.isOutdated() ? null : cluster.replicated().admissionObstacle();
             if (System.nanoTime() - begun
                     > (obstacle == null ? etcdWait : ADOPTION_WAIT).toNanos()) {
                 LOG.warn(

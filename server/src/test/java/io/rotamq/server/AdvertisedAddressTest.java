@@ -73,7 +73,8 @@ class AdvertisedAddressTest {
     private static LoadedConfiguration read(String... settings) throws ConfigurationException {
         Stream<String> all =
                 Stream.concat(
-                        Stream.of("cluster.enabled=true", "cluster.node=N1"), Stream.of(settings));
+                        Stream.of("cluster.enabled=true", "cluster.node=N1", "cluster.replicas=1"),
+                        Stream.of(settings));
         return ConfigurationReader.read(null, Map.of(), all.map(Assignment::set).toList());
     }
 }

@@ -21,7 +21,6 @@ import java.util.function.Supplier;
  * The rest of the broker reads only the result.
  */
 public final class ImpliedSettings {
-    private static final int REPLICAS = 3;
 
     private final Schema schema;
     private Values values;
@@ -68,7 +67,9 @@ public final class ImpliedSettings {
     private void cluster(List<Peer> peers, ThisHost host) throws ConfigurationException {
         imply("cluster.enabled", true);
         imply("cluster.node", host.nodeName(peers));
-        imply("cluster.replicas", Math.min(REPLICAS, peers.size()));
+        if (peers.size() == 1) {
+            imply("cluster.replicas", 1);
+        }
         String node = (String) get("cluster.node");
         Optional<Peer> self = peers.stream().filter(peer -> peer.name().equals(node)).findFirst();
         imply(

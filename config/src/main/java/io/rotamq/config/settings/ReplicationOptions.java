@@ -6,6 +6,7 @@ import io.rotamq.config.parser.NumericTypes;
 import io.rotamq.config.parser.Setting;
 import io.rotamq.config.parser.ValueTypes;
 import io.rotamq.config.parser.Values;
+import io.rotamq.config.peers.PeerSettings;
 import io.rotamq.config.settings.ClusterSettings.Replication;
 import java.time.Duration;
 import java.util.List;
@@ -21,10 +22,11 @@ final class ReplicationOptions {
             Setting.of(
                     "cluster.replicas",
                     NumericTypes.integer(1, 7),
-                    "1",
+                    "3",
                     "How many nodes [keep a copy](../operations/replication.md) of each stream"
                         + " partition and of each node's sessions and backlogs. 3 survives the loss"
-                        + " of one node.");
+                        + " of one node. With 1, what a node has stored is unavailable while it is"
+                        + " down. A cluster of two nodes must set it.");
     static final Setting<Duration> BOOTSTRAP_WAIT =
             Setting.of(
                             "cluster.bootstrap-wait",
@@ -64,7 +66,7 @@ final class ReplicationOptions {
                             "5m",
                             "How long a node may be down before its replicas are rebuilt on other"
                                     + " nodes.")
-                    .with(Caveat.needs("cluster.replicas"));
+                    .with(Caveat.ignoredWith("cluster.replicas: 1"));
 
     static final Setting<Duration> ADOPTION_DELAY =
             Setting.of(
@@ -73,7 +75,7 @@ final class ReplicationOptions {
                             "1s",
                             "How long a replicated node may be without its lease before another"
                                     + " adopts its sessions.")
-                    .with(Caveat.needs("cluster.replicas"));
+                    .with(Caveat.ignoredWith("cluster.replicas: 1"));
     static final Setting<Integer> ADOPTION_PORT =
             Setting.of(
                             "cluster.adoption.port",
@@ -81,7 +83,7 @@ final class ReplicationOptions {
                             "0",
                             "The link port of a node while it is adopted here; a second node takes"
                                     + " the next port. 0 picks a free one.")
-                    .with(Caveat.needs("cluster.replicas"));
+                    .with(Caveat.ignoredWith("cluster.replicas: 1"));
 
     static final List<Setting<?>> SETTINGS =
             List.of(
@@ -110,8 +112,16 @@ final class ReplicationOptions {
 
     static void check(ClusterSettings settings, Values values) throws ConfigurationException {
         int replicas = settings.replication().replicas();
-        if (replicas > 1 && !values.get(StoreSettings.ENABLED)) {
-            throw values.conflict(REPLICAS, "replication needs storage.enabled");
+        if (!values.get(StoreSettings.ENABLED)) {
+            throw values.conflict(
+                    StoreSettings.ENABLED,
+                    "every node of a cluster needs a store: remove this setting");
+        }
+        if (settings.peers().listed().size() == 2 && values.text(REPLICAS).isEmpty()) {
+            throw values.conflict(
+                    PeerSettings.PEERS,
+                    "two nodes cannot hold three replicas: add a node, or set cluster.replicas to 1"
+                            + " or 2");
         }
         String advertised = settings.replication().advertise();
         Matcher address = ADDRESS.matcher(advertised);

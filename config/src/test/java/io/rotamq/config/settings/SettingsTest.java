@@ -2,6 +2,7 @@ package io.rotamq.config.settings;
 
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.config.ConfigurationReader;
 import io.rotamq.config.Configurations;
@@ -21,6 +22,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The table of settings as a whole. */
@@ -225,7 +227,7 @@ class SettingsTest {
                     entry("cluster.peer-wait", "3s"),
                     entry("cluster.agreement-wait", "3s"),
                     entry("cluster.takeover-wait", "3s"),
-                    entry("cluster.replicas", "3"),
+                    entry("cluster.replicas", "5"),
                     entry("cluster.peers", "[a=one, b=two:7000]"),
                     entry("cluster.etcd.program", "some.pem"),
                     entry("cluster.ca.certificate", "cluster-ca.pem"),
@@ -271,13 +273,13 @@ class SettingsTest {
     }
 
     /**
-     * Some settings exclude each other, such as replicas and disabled storage, so not all can be
+     * Some settings exclude each other, such as a cluster and disabled storage, so not all can be
      * set at once.
      */
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "streams|storage.cold..*|cluster.(replicas|peers)|.*authorize.url",
+                "streams|storage.cold..*|cluster.(enabled|peers)|.*authorize.url",
                 "(storage|cluster).enabled|storage.cold.s3..*|.*filter-deliveries",
                 "streams|storage.(enabled|cold.directory|cold.s3.credentials)|.*filter-deliveries",
                 "streams|storage.(enabled|cold.directory|cold.s3..*-key)|.*filter-deliveries"
@@ -307,6 +309,34 @@ class SettingsTest {
         assertThat(again.configuration().sharing()).isEqualTo(loaded.configuration().sharing());
         assertThat(again.configuration().streams()).isEqualTo(loaded.configuration().streams());
         assertThat(again.configuration().security()).isEqualTo(loaded.configuration().security());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    enabled: true | 3
+                    peers: 'a=one' | 1
+                    peers: 'a=one,b=two', replicas: 2 | 2
+                    peers: 'a=one,b=two,c=three' | 3
+                    """)
+    void giveAClusterThreeReplicasUnlessItHasFewerPeers(String cluster, int replicas)
+            throws Exception {
+        assertThat(cluster(cluster).cluster().replication().replicas()).isEqualTo(replicas);
+    }
+
+    @Test
+    void makeTwoPeersStateTheirReplicas() {
+        assertThatThrownBy(() -> cluster("peers: 'a=one,b=two'"))
+                .hasMessageContaining("two nodes cannot hold three replicas");
+    }
+
+    private Configuration cluster(String settings) throws Exception {
+        return Configurations.ofFile(
+                directory,
+                "cluster: {node: a, etcd.endpoints: external, link.plaintext: true, %s}"
+                        .formatted(settings));
     }
 
     @Test

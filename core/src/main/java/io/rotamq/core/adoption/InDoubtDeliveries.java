@@ -14,16 +14,10 @@ import java.util.function.Predicate;
 public final class InDoubtDeliveries {
     private final Channels channels;
     private final Map<Query, Outcome> open = new LinkedHashMap<>();
-    private final Map<Query, Long> askedSince = new LinkedHashMap<>();
 
     /** Called once, on any thread; must not block. */
     public interface Outcome {
         void resolved(boolean accepted);
-
-        /** Instead, if the receiver has no replicas and will never be able to tell. */
-        default void unknown() {
-            resolved(true);
-        }
     }
 
     private record Query(String node, long receipt) {}
@@ -40,26 +34,6 @@ public final class InDoubtDeliveries {
         Outcome outcome = open.remove(new Query(node, receipt));
         if (outcome != null) {
             outcome.resolved(accepted);
-        }
-    }
-
-    public synchronized void unknown(String node, long receipt) {
-        Outcome outcome = open.remove(new Query(node, receipt));
-        if (outcome != null) {
-            outcome.unknown();
-        }
-    }
-
-    /**
-     * Gives up on the nodes that cannot tell, and on queries that are open for longer than that.
-     */
-    public synchronized void abandon(long now, long patience, Predicate<String> cannotTell) {
-        askedSince.keySet().retainAll(open.keySet());
-        for (Query query : List.copyOf(open.keySet())) {
-            if (now - askedSince.merge(query, now, Math::min) >= patience
-                    || cannotTell.test(query.node())) {
-                unknown(query.node(), query.receipt());
-            }
         }
     }
 

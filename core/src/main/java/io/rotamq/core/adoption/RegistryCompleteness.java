@@ -2,21 +2,20 @@ package io.rotamq.core.adoption;
 
 import io.rotamq.core.registry.RecordFields;
 import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.RegistryAnnouncer;
 import io.rotamq.core.registry.RegistryKey;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether the registry describes every replicated store. After it has lost its data, a
- * missing route or owner record proves nothing until the store's node, or its adopter, has written
- * them all back. So each then writes a marker, which stays for as long as the registry keeps its
- * data. Which nodes have stores is known from the disks. Any thread; internal.
+ * Tells whether the registry describes every store. After it has lost its data, a missing route or
+ * owner record proves nothing until the store's node, or its adopter, has written them all back. So
+ * each then writes a marker, which stays for as long as the registry keeps its data. Which nodes
+ * have stores is known from the disks. Any thread; internal.
  */
 public final class RegistryCompleteness {
 
@@ -30,34 +29,31 @@ public final class RegistryCompleteness {
 
     private final String self;
     private final Registry registry;
+    private final Supplier<Set<String>> knownNodes;
     private final Map<String, Level> markers = new HashMap<>();
 
-    /** Nodes of releases that write no marker. */
-    private final Set<String> exempt = new HashSet<>();
-
-    private @Nullable Supplier<Set<String>> statefulNodes;
+    private Supplier<Set<String>> replicatedNodes = Set::of;
     private boolean writing;
 
-    public RegistryCompleteness(String self, Registry registry) {
+    /**
+     * @param knownNodes those that this node's own store names
+     */
+    public RegistryCompleteness(String self, Registry registry, Supplier<Set<String>> knownNodes) {
+        this.knownNodes = knownNodes;
         this.self = self;
         this.registry = registry;
     }
 
-    /** Sets the nodes whose stores may hold sessions; before the node joins. */
+    /** Sets the nodes whose replicated stores may hold sessions; before the node joins. */
     public synchronized void expect(Supplier<Set<String>> nodes) {
-        statefulNodes = nodes;
-    }
-
-    /** Whether this node knows which stores to expect, and writes a marker itself. */
-    public synchronized boolean isEnabled() {
-        return statefulNodes != null;
+        replicatedNodes = nodes;
     }
 
     /** Replaces all that was known; true if this node's marker has disappeared. */
     public synchronized boolean snapshot(List<Registry.Entry> entries) {
         boolean marked = markers.containsKey(self);
         markers.clear();
-        exempt.clear();
+
         entries.forEach(this::written);
         return marked && !markers.containsKey(self);
     }
@@ -69,34 +65,31 @@ public final class RegistryCompleteness {
     }
 
     private void written(Registry.Entry entry) {
-        switch (statefulNodes == null ? null : RegistryKey.parse(entry.key())) {
-            case RegistryKey.OfMarker(String node) ->
-                    markers.put(
-                            node,
-                            RecordFields.parse(entry.value()).number("in-doubt", 0) == 0
-                                    ? Level.COMPLETE
-                                    : Level.IN_DOUBT);
-            case RegistryKey.OfStore(String node)
-                    when RecordFields.parse(entry.value())
-                                    .number(RegistryAnnouncer.WRITES_MARKER, 0)
-                            == 0 ->
-                    exempt.add(node);
-            case null, default -> {}
+        if (RegistryKey.parse(entry.key()) instanceof RegistryKey.OfMarker(String node)) {
+            boolean complete = RecordFields.parse(entry.value()).number("in-doubt", 0) == 0;
+            markers.put(node, complete ? Level.COMPLETE : Level.IN_DOUBT);
         }
     }
 
     /** The other nodes whose stores are described less completely than this, sorted. */
     public synchronized List<String> below(Level level) {
-        return statefulNodes == null
-                ? List.of()
-                : statefulNodes.get().stream()
-                        .filter(
-                                node ->
-                                        !node.equals(self)
-                                                && !exempt.contains(node)
-                                                && levelOf(node).compareTo(level) < 0)
-                        .sorted()
-                        .toList();
+        return Stream.concat(replicatedNodes.get().stream(), knownNodes.get().stream())
+                .filter(node -> !node.equals(self) && levelOf(node).compareTo(level) < 0)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Whether the registry has all records of that node. */
+    public synchronized boolean isComplete(String node) {
+        return levelOf(node) == Level.COMPLETE;
+    }
+
+    /** The write that sets a node's marker. */
+    static Registry.Write marker(String node, Level level) {
+        String value =
+                new RecordFields().with("in-doubt", level == Level.IN_DOUBT ? 1 : 0).toString();
+        return Registry.Write.put(new RegistryKey.OfMarker(node).text(), value, false);
     }
 
     private Level levelOf(String node) {
@@ -116,10 +109,8 @@ public final class RegistryCompleteness {
             }
             writing = true;
         }
-        String value =
-                new RecordFields().with("in-doubt", level == Level.IN_DOUBT ? 1 : 0).toString();
         registry.write(
-                Registry.Write.put(new RegistryKey.OfMarker(self).text(), value, false),
+                marker(self, level),
                 new Registry.Answer() {
                     @Override
                     public void written(long revision) {

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Ends the hand-over of a replicated node. Once it is empty, and all peers confirm that they need
- * nothing more of it, it removes its store's record from the registry. A node that stops short of
- * that is adopted. Any shard.
+ * Ends the hand-over of a node. Once it is empty, and all peers confirm that they need nothing more
+ * of it, it removes its store's record from the registry. A node that stops short of that is
+ * awaited until it is back or adopted. Any shard.
  */
 public final class Retirement {
     private static final long DIGEST_INTERVAL_MILLIS = 2_000;
@@ -34,7 +34,7 @@ public final class Retirement {
     public interface Host {
         int shards();
 
-        /** The other nodes that are registered or await adoption. */
+        /** The other nodes that are registered or have a store. */
         List<String> peers();
 
         /** Runs an action once every shard has run its queued tasks and committed their writes. */

@@ -22,30 +22,13 @@ public record Signal(int type, long number, String text) {
     /** Echoes the request. */
     public static final int RETIRE_GRANTED = 6;
 
-    /**
-     * Asks whether the receiver has committed transfer {@code number} of the client {@code text}.
-     */
+    /** Asks whether the receiver has committed transfer {@code number} of release 1.2. */
     public static final int TRANSFER_QUERY = 7;
 
     public static final int TRANSFER_COMMITTED = 8;
 
     /** The sender has not committed the transfer, and never will. */
     public static final int TRANSFER_REFUSED = 9;
-
-    /** The sender has no store, and so cannot tell. */
-    public static final int TRANSFER_UNKNOWN = 10;
-
-    /**
-     * Asks whether the receiver still needs the receipt of a transfer; with 0, whether it has a
-     * stale copy.
-     */
-    public static final int RELEASE_QUERY = 11;
-
-    /** The receipt of a transfer may go: nothing is left to ask about or to forward. */
-    public static final int RELEASE_RECEIPT = 12;
-
-    /** Answers {@link #RECEIPT_QUERY} for a node without a store. */
-    public static final int RECEIPT_UNKNOWN = 13;
 
     private static final int HEADER = 1 + Long.BYTES;
 

@@ -12,7 +12,7 @@ import io.rotamq.core.cluster.membership.PlaceholderMembers;
 import io.rotamq.core.cluster.membership.RemoteRoutes;
 import io.rotamq.core.cluster.ownership.KeyQueueOwnership;
 import io.rotamq.core.cluster.transfer.KnownNodes;
-import io.rotamq.core.cluster.transfer.TransferLedger;
+import io.rotamq.core.cluster.transfer.TransferRecords;
 import io.rotamq.core.link.Channels;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.registry.NodeRecord;
@@ -55,8 +55,8 @@ public final class Cluster {
     private final RegistryWatcher watcher;
     private final ReplicatedNodes replicated;
     private final RetainedReplication retained;
-    private final TransferLedger transfers;
-    private final KnownNodes knownNodes;
+    private final TransferRecords transfers = new TransferRecords();
+    private final KnownNodes knownNodes = new KnownNodes();
     private @Nullable SessionListener sessionListener;
 
     /** Confined to the first shard. */
@@ -81,12 +81,9 @@ public final class Cluster {
                         peers,
                         remoteRoutes,
                         placeholders,
-                        new LostRoutes(ports.registry(), this::ownsSessions));
-        this.announcer =
-                new RegistryAnnouncer(
-                        ports.node(), ports.registry(), ports.settings().replicated());
-        this.knownNodes = new KnownNodes(membership, grace);
-        this.transfers = new TransferLedger(membership, knownNodes, channels);
+                        new LostRoutes(ports.registry()));
+        this.announcer = new RegistryAnnouncer(ports.node(), ports.registry());
+
         this.barrier = new RevisionBarrier(node, membership, channels);
         this.watcher = new RegistryWatcher(this, index, announcer);
         this.replicated = new ReplicatedNodes(this, node, peers, announcer);
@@ -173,7 +170,7 @@ public final class Cluster {
         return replicated;
     }
 
-    public TransferLedger transfers() {
+    public TransferRecords transfers() {
         return transfers;
     }
 
@@ -321,10 +318,10 @@ public final class Cluster {
         if (membership.isLeaving()) {
             sendLeaving();
         }
-        watcher.tick(now);
+        watcher.tick();
         announcer.tick(now);
         barrier.tick(now);
-        index.tick(now, !membership.isComplete() || isOutdated() || knownNodes.awaitsRestoration());
+        index.tick(now, !membership.isComplete() || isOutdated());
         watcher.ruleListener.tick(now);
         peers.all().forEach(peer -> peer.retryAnswers(ports.link()));
         peers.all().forEach(remoteRoutes::resume);
@@ -352,29 +349,20 @@ public final class Cluster {
         node.execute(group.owner(), () -> shard.keyQueues().manage(group));
     }
 
-    private boolean ownsSessions(String name) {
-        OwnerListener owners = watcher.ownerListener;
-        return owners != null && owners.ownsSessions(name);
-    }
-
     private boolean sessionExists(RegistryKey.OfMember member) {
         OwnerListener owners = watcher.ownerListener;
         return replicated.contains(member.node())
-                || (owners != null
-                        && (member.node().equals(owners.ownerNode(member.clientId()))
-                                || isOwnerDead(owners, member.clientId())));
+                || (owners != null && member.node().equals(owners.ownerNode(member.clientId())));
     }
 
-    /** A process that died while it fetched a session has left it on the member's node. */
-    private boolean isOwnerDead(OwnerListener owners, String clientId) {
-        String owner = owners.ownerNode(clientId);
-        long process = owners.ownerProcess(clientId);
-        if (owner == null || process == 0 || settings().replicated()) {
-            return false;
+    /** Nothing waits for that node any more, if it is dead. */
+    void storeRemoved(String name) {
+        if (!membership.isLive(name)) {
+            reassignKeyQueues(false);
+            if (sessionListener != null) {
+                sessionListener.peerLost(name);
+            }
         }
-        NodeRecord current =
-                owner.equals(ports.node()) ? ports.record() : replicated.process(owner);
-        return current == null || current.incarnation() != process;
     }
 
     private void peerLost(Peer peer) {
@@ -422,16 +410,6 @@ public final class Cluster {
         /** The node that owns a client's session; null if none does. Any thread. */
         default @Nullable String ownerNode(String clientId) {
             return null;
-        }
-
-        /** Whether the node owns any persistent session; slow. */
-        default boolean ownsSessions(String node) {
-            return false;
-        }
-
-        /** The incarnation that wrote the record of a persistent session; otherwise 0. */
-        default long ownerProcess(String clientId) {
-            return 0;
         }
     }
 

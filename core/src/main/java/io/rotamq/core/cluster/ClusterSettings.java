@@ -37,7 +37,7 @@ public record ClusterSettings(
     }
 
     ForwardSettings forwarding() {
-        return new ForwardSettings(answerTimeout, peerWait, peerBytes, replicated);
+        return new ForwardSettings(answerTimeout, peerWait, peerBytes);
     }
 
     public ClusterSettings withReplication() {

@@ -73,8 +73,7 @@ public final class ClusterShard {
                 new NonSharedForwarder(shard, ports.link(), ids, remoteAcks, settings);
         this.credits = new CreditUpdates(shard, ports.link());
         this.receiver =
-                new ForwardReceiver(
-                        shard, ports.link(), credits, cluster.replicated().storedReceipts());
+                new ForwardReceiver(shard, ports.link(), credits, cluster.replicated().receipts());
         this.keyQueues =
                 new KeyQueueOwnership(
                         shard,
@@ -86,15 +85,7 @@ public final class ClusterShard {
                         receiver);
         this.backlogHandover = new BacklogHandover(shard, membership, deliveries);
         RequestIds flushIds = new RequestIds(ports.incarnation(), shard.index());
-        this.flushBarriers =
-                new FlushBarriers(
-                        shard,
-                        node,
-                        membership,
-                        ports.link(),
-                        flushIds,
-                        settings,
-                        cluster.knownNodes());
+        this.flushBarriers = new FlushBarriers(shard, node, membership, ports.link(), flushIds);
     }
 
     /** Starts tracking the copies of a publish that are sent to other nodes. */
@@ -116,8 +107,7 @@ public final class ClusterShard {
                 nonSharedForwarder.send(
                         peer,
                         message,
-                        (peer.isReplicated() || !cluster.settings().replicated())
-                                && (stored & Long.lowestOneBit(rest)) != 0,
+                        peer.hasStore() && (stored & Long.lowestOneBit(rest)) != 0,
                         fromClient);
             }
         }
@@ -125,7 +115,7 @@ public final class ClusterShard {
 
     /** The subset of the nodes whose copies are stored here until those nodes confirm them. */
     public long storedCopies(long peers, Message message) {
-        return peers == 0 || message.qos() == 0 || !hasStore()
+        return peers == 0 || message.qos() == 0
                 ? 0
                 : peers & cluster.persistentRoutes().match(message.topic(), persistentPeers);
     }
@@ -166,10 +156,6 @@ public final class ClusterShard {
         return !nonSharedForwarder.hasStored(peer)
                 && !deliveries.awaits(peer)
                 && !cluster.retained().awaits(peer.name());
-    }
-
-    boolean hasStore() {
-        return shard.messageStore() != null;
     }
 
     void afterCommit(Journal.Action action) {
@@ -231,10 +217,7 @@ public final class ClusterShard {
      */
     public boolean leave() {
         cluster.leave();
-        return backlogHandover.proceed()
-                && deliveries.inFlight() == 0
-                && nonSharedForwarder.isHandedOver()
-                && keyQueues.isIdle();
+        return backlogHandover.proceed() && inFlight() == 0 && keyQueues.isIdle();
     }
 
     /** The number of unanswered messages sent to other nodes. */
@@ -257,7 +240,7 @@ public final class ClusterShard {
             credits.refresh();
             if (isFirst()) {
                 cluster.tick(now);
-                cluster.replicated().tick(now, shard.messageStore());
+                cluster.replicated().tick(now, shard.store().journal());
             }
         }
     }

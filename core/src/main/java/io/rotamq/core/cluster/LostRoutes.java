@@ -1,23 +1,17 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.cluster.membership.MembershipIndex;
 import io.rotamq.core.registry.Registry;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes the routes that a lost node's sessions have left behind. The index asks again until the
- * watch shows a record gone, so the answers do not matter. Any thread.
+ * Deletes the routes that a removed node has left behind, unless they have changed. Every node
+ * tries it, so the answers do not matter. Any thread.
  */
-record LostRoutes(Registry registry, Predicate<String> ownsSessions)
-        implements MembershipIndex.LostNodes, Registry.Answer {
-    @Override
-    public boolean hasSessions(String node) {
-        return ownsSessions.test(node);
-    }
+record LostRoutes(Registry registry) implements Consumer<Registry.Entry>, Registry.Answer {
 
     @Override
-    public void delete(Registry.Entry record) {
+    public void accept(Registry.Entry record) {
         registry.write(new Registry.Write(record.key(), null, record.revision(), false), this);
     }
 

@@ -59,9 +59,14 @@ final class RegistryWatcher implements Registry.Watcher {
                         .toList();
         // Other nodes may have refilled the registry beyond its old revision.
         boolean wiped = completeness().snapshot(entries) || revision < membership.revision();
+        if (!hasSnapshot
+                && cluster.settings().replicated()
+                && completeness().own() == Level.COMPLETE) {
+            cluster.knownNodes().markObsolete();
+        }
         index.snapshot(entries, wiped);
         if (wiped) {
-            cluster.knownNodes().registryWiped();
+
             cluster.barrier().forgetRevisions();
             cluster.onEveryShard(ClusterShard::registryWiped);
         }
@@ -83,10 +88,8 @@ final class RegistryWatcher implements Registry.Watcher {
         }
         announcer.snapshot(own, revision).forEach(RemoteRoutes::memberAgeChanged);
         if (ownerListener != null) {
-            boolean missedWipe =
-                    !hasSnapshot
-                            && completeness().isEnabled()
-                            && completeness().own() != Level.COMPLETE;
+            boolean missedWipe = !hasSnapshot && completeness().own() != Level.COMPLETE;
+
             ownerListener.snapshot(owners, revision, wiped || missedWipe);
         }
         ruleListener.snapshot(rules, revision);
@@ -119,17 +122,14 @@ final class RegistryWatcher implements Registry.Watcher {
 
     private void noteRegistration(Entry own) {
         if (isRegistration(own) && cluster.replicated().recovered().registered()) {
-            // An owner that has gone on without a registration has not queried every node.
+            // Only now does it know every node that may have been the owner meanwhile.
             cluster.reassignKeyQueues(true);
         }
     }
 
     /** Periodic work, on the first shard. */
-    void tick(long now) {
+    void tick() {
         checkCompleteness();
-        if (cluster.replicated().recovered().giveUpRegistration(now)) {
-            cluster.reassignKeyQueues(false);
-        }
     }
 
     private RegistryCompleteness completeness() {
@@ -168,7 +168,11 @@ final class RegistryWatcher implements Registry.Watcher {
             if (node != null) {
                 changedNodes.add(node);
             }
-            if (key instanceof RegistryKey.OfOwner && ownerListener != null) {
+            if (key instanceof RegistryKey.OfStore(String name)
+                    && change instanceof Change.Removed
+                    && !name.equals(membership.self())) {
+                cluster.storeRemoved(name);
+            } else if (key instanceof RegistryKey.OfOwner && ownerListener != null) {
                 ownerListener.changed(change, revision);
             } else if (isRuleKey(key)) {
                 rules.add(change);

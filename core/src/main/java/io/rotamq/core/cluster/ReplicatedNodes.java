@@ -9,7 +9,6 @@ import io.rotamq.core.cluster.membership.Membership;
 import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.cluster.membership.Peers;
 import io.rotamq.core.cluster.ownership.RecoveredGroups;
-import io.rotamq.core.cluster.transfer.KnownNodes;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.Receipts;
@@ -17,7 +16,6 @@ import io.rotamq.core.link.Channels;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.RegistryAnnouncer;
-import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 import java.util.List;
 import java.util.Map;
@@ -27,12 +25,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coordinates adoption and retirement among nodes with replicated stores, including this one. Such
- * a node always comes back, restarted or adopted, so its peers wait for it. Any thread.
+ * Coordinates recovery and retirement among the nodes' stores, including this one's. A lost node
+ * comes back, restarted or adopted, unless an operator removes it, so its peers wait for it. Any
+ * thread.
  */
 public final class ReplicatedNodes {
     private final Cluster cluster;
@@ -56,7 +54,10 @@ public final class ReplicatedNodes {
         this.announcer = announcer;
         this.recovered = new RecoveredGroups(membership);
         this.completeness =
-                new RegistryCompleteness(cluster.ports().node(), cluster.ports().registry());
+                new RegistryCompleteness(
+                        cluster.ports().node(),
+                        cluster.ports().registry(),
+                        cluster.knownNodes()::names);
         this.inDoubt = new InDoubtDeliveries(cluster.channels());
         this.retirement =
                 new Retirement(
@@ -67,13 +68,8 @@ public final class ReplicatedNodes {
         cluster.channels().listen(Channels.ADOPTION, this::received);
     }
 
-    /** Null unless this node is replicated. */
-    public @Nullable Receipts receipts() {
-        return cluster.settings().replicated() ? receipts : null;
-    }
-
-    /** The receipts of QoS 2 messages, which every node with a store keeps. */
-    public Receipts storedReceipts() {
+    /** The receipts of QoS 2 messages. */
+    public Receipts receipts() {
         return receipts;
     }
 
@@ -91,7 +87,7 @@ public final class ReplicatedNodes {
      * sessions that the registry does not describe, and a client might own one.
      */
     public @Nullable String admissionObstacle() {
-        if (cluster.membership().isComplete() || !completeness.isEnabled()) {
+        if (cluster.membership().isComplete()) {
             return null;
         }
         List<String> awaited = completeness.below(RegistryCompleteness.Level.COMPLETE);
@@ -99,7 +95,7 @@ public final class ReplicatedNodes {
                 + (awaited.isEmpty() ? "the other nodes" : String.join(", ", awaited));
     }
 
-    /** Whether every replicated store is in use, and has its records back in the registry. */
+    /** Whether every store is in use, and has its records back in the registry. */
     public boolean areAllRegistered() {
         return lost().isEmpty()
                 && completeness.below(RegistryCompleteness.Level.IN_DOUBT).isEmpty();
@@ -109,25 +105,24 @@ public final class ReplicatedNodes {
         return inDoubt;
     }
 
-    /** Whether another node has a replicated store that it has not handed over. */
+    /** Whether another node has a store that it has not handed over. */
     public boolean contains(String name) {
         Peer peer = peers.find(name);
-        return peer != null && peer.isReplicated();
+        return peer != null && peer.hasStore();
     }
 
     /**
-     * Whether a node cannot be heard now, but is registered, awaits adoption or was lost only a
-     * moment ago.
+     * Whether a node cannot be heard now, but is registered or has a store.
      *
      * @param scope tests the {@linkplain Receipts#scope hash} of its name
      */
-    public boolean isAway(LongPredicate scope, long now) {
+    public boolean isAway(LongPredicate scope) {
         if (!membership.isComplete()) {
             return true;
         }
-        Stream<String> silent =
-                membership.liveOrLost().stream().filter(this::isSilent).map(Peer::name);
-        return Stream.concat(silent, cluster.knownNodes().expectedSoon(now).stream())
+        return membership.liveOrLost().stream()
+                .filter(this::isSilent)
+                .map(Peer::name)
                 .mapToLong(Receipts::scope)
                 .anyMatch(scope);
     }
@@ -137,18 +132,25 @@ public final class ReplicatedNodes {
                 || cluster.ports().link().silence(peer.name()) > cluster.settings().takeoverWait();
     }
 
-    /** Whether the registry shows this node's replicated store, if it has one. */
+    /** Whether the registry shows this node's store. */
     public boolean isAnnounced() {
-        return !cluster.settings().replicated() || announcer.isStoreAnnounced();
+        return announcer.isStoreAnnounced();
     }
 
-    /** The nodes that have lost their lease and await adoption, sorted. */
+    /** The nodes that have lost their lease without handing their stores over, sorted. */
     public List<String> lost() {
         return peers.all().stream()
-                .filter(peer -> peer.isReplicated() && !peer.isLive())
+                .filter(peer -> peer.hasStore() && !peer.isLive())
                 .map(Peer::name)
                 .sorted()
                 .toList();
+    }
+
+    /** Whether a node is not registered, and the others wait for its store. */
+    public boolean isMissing(String name) {
+        return !membership.isLive(name)
+                && (contains(name)
+                        || completeness.below(RegistryCompleteness.Level.COMPLETE).contains(name));
     }
 
     /** Maps each adopted node to the node that runs it. */
@@ -174,7 +176,7 @@ public final class ReplicatedNodes {
         fetchRequests = listener;
     }
 
-    /** Sets the listener for questions and answers about transfers; before the node joins. */
+    /** Sets the listener for answers about transfers; before the node joins. */
     public void onTransferSignal(BiConsumer<String, Signal> listener) {
         transferSignals = listener;
     }
@@ -199,7 +201,7 @@ public final class ReplicatedNodes {
 
     /** The last step of a shard's handover; true once the process may exit. */
     public boolean retire(int shard, boolean handedOver) {
-        if (!cluster.settings().replicated() || (membership.isLast() && !membership.isAdopted())) {
+        if (membership.isLast() && !membership.isAdopted()) {
             return handedOver;
         }
         return retirement.proceed(
@@ -212,38 +214,27 @@ public final class ReplicatedNodes {
     }
 
     /** On the first shard. */
-    void tick(long now, @Nullable MessageStore messageStore) {
-        boolean replicated = cluster.settings().replicated();
-        if (!replicated && membership.isComplete()) {
-            inDoubt.abandon(now, KnownNodes.FORGET_MILLIS, this::cannotTell);
+    void tick(long now, Journal journal) {
+        inDoubt.tick(name -> membership.isComplete() && !contains(name));
+        retirement.tick(now);
+        if (cluster.settings().replicated() && membership.isComplete()) {
+            cluster.knownNodes().markObsolete();
         }
-        inDoubt.tick(name -> replicated && membership.isComplete() && !contains(name));
-        if (messageStore == null) {
-            return;
-        }
-        Journal journal = messageStore.journal();
-        cluster.transfers().tick(now, journal);
-        boolean healthy = membership.isComplete() && !cluster.isOutdated();
-        if (replicated) {
-            retirement.tick(now);
-            healthy &=
-                    !journal.isUnavailable()
-                            && membership.liveOrLost().stream()
-                                    .allMatch(peer -> peer.isStaying() && peer.isReachable());
-        } else if (healthy) {
-            cluster.knownNodes().tick(now, journal);
-            healthy = cluster.knownNodes().areAllReachable();
-        }
-        receipts.expire(now, healthy && !cluster.transfers().isOverdue(), journal);
-    }
-
-    private boolean cannotTell(String name) {
-        return !contains(name) && cluster.transfers().isOlderRelease(name);
+        List<String> stores = peers.all().stream().filter(Peer::hasStore).map(Peer::name).toList();
+        cluster.knownNodes().update(stores, completeness::isComplete, journal);
+        cluster.transfers().release(completeness::isComplete, journal);
+        boolean healthy =
+                membership.isComplete()
+                        && !cluster.isOutdated()
+                        && !journal.isUnavailable()
+                        && membership.liveOrLost().stream()
+                                .allMatch(peer -> peer.isStaying() && peer.isReachable());
+        receipts.expire(now, healthy, journal);
     }
 
     private void received(String from, byte[] body) {
         Signal signal = Signal.parse(body);
-        if (signal == null || cluster.transfers().received(from, signal)) {
+        if (signal == null) {
             return;
         }
         switch (signal.type()) {
@@ -251,14 +242,11 @@ public final class ReplicatedNodes {
             case Signal.RECEIPT_QUERY -> afterCommitsIf(_ -> true, () -> answerQuery(from, signal));
             case Signal.RECEIPT_FOUND -> inDoubt.answered(from, signal.number(), true);
             case Signal.RECEIPT_MISSING -> inDoubt.answered(from, signal.number(), false);
-            case Signal.RECEIPT_UNKNOWN -> inDoubt.unknown(from, signal.number());
+
             case Signal.RETIRE_REQUEST -> grantRetirement(peers.get(from), signal);
             case Signal.RETIRE_GRANTED -> retirement.granted(from, signal);
-            case Signal.RELEASE_QUERY,
-                    Signal.TRANSFER_QUERY,
-                    Signal.TRANSFER_COMMITTED,
-                    Signal.TRANSFER_REFUSED,
-                    Signal.TRANSFER_UNKNOWN ->
+            case Signal.TRANSFER_QUERY -> answerTransferQuery(from, signal);
+            case Signal.TRANSFER_COMMITTED, Signal.TRANSFER_REFUSED ->
                     transferSignals.accept(from, signal);
             default -> {} // a signal of a newer version
         }
@@ -266,8 +254,14 @@ public final class ReplicatedNodes {
 
     private void answerQuery(String from, Signal query) {
         boolean found = receipts.contains(Receipts.scope(from), query.number());
-        int missing = cluster.shard(0).hasStore() ? Signal.RECEIPT_MISSING : Signal.RECEIPT_UNKNOWN;
-        query.reply(found ? Signal.RECEIPT_FOUND : missing).send(cluster.channels(), from);
+        query.reply(found ? Signal.RECEIPT_FOUND : Signal.RECEIPT_MISSING)
+                .send(cluster.channels(), from);
+    }
+
+    private void answerTransferQuery(String from, Signal query) {
+        boolean found = cluster.transfers().hasReceipt(from, query.number());
+        query.reply(found ? Signal.TRANSFER_COMMITTED : Signal.TRANSFER_REFUSED)
+                .send(cluster.channels(), from);
     }
 
     private void grantRetirement(Peer peer, Signal request) {

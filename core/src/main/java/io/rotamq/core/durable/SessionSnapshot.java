@@ -49,7 +49,6 @@ public record SessionSnapshot(
 
     private static final String PAGES = "pages";
     private static final String WAITING = "waiting";
-    private static final String COMPLETE = "seen-complete";
 
     /** The item that holds the number of other items. */
     private static final String COUNT = "count";
@@ -62,29 +61,27 @@ public record SessionSnapshot(
      *     nodes have seen
      * @param gap identifies the latest loss of what the session had seen; 0 if there was none.
      *     Forwarded messages carry that of the sender's snapshot.
-     * @param complete whether {@code seen} has every QoS 2 message since the session began
      * @param replays the unfinished replays of retained messages, and the topics that they have
      *     sent
      * @param copy tells the sender's copy of the session from others that it is still forwarding
-     *     for; 0 if it has no store, or is of an earlier release
+     *     for; 0 if it is unknown
      */
     public record History(
             List<Long> seen,
             List<Long> highWaterMarks,
             long gap,
             Waiting waiting,
-            boolean complete,
             List<ReplayRecord> replays,
             long copy) {
         public static final History NONE = new History(List.of(), List.of(), 0);
 
         public History(List<Long> seen, List<Long> highWaterMarks, long gap) {
-            this(seen, highWaterMarks, gap, Waiting.NONE, false, List.of(), 0);
+            this(seen, highWaterMarks, gap, Waiting.NONE, List.of(), 0);
         }
 
         /** For messages that are forwarded after a snapshot. */
         public static History ofForwarded(long gap, long copy) {
-            return new History(List.of(), List.of(), gap, Waiting.NONE, false, List.of(), copy);
+            return new History(List.of(), List.of(), gap, Waiting.NONE, List.of(), copy);
         }
     }
 
@@ -187,9 +184,7 @@ public record SessionSnapshot(
         if (!history.waiting().sources().isEmpty()) {
             items.add(numbers(WAITING, history.waiting().numbers()));
         }
-        if (history.complete()) {
-            items.add(new Item(COMPLETE, new byte[0], new byte[0]));
-        }
+
         String username = session.username();
         if (username != null) {
             items.add(new Item(USER, new byte[0], username.getBytes(StandardCharsets.UTF_8)));
@@ -309,7 +304,6 @@ public record SessionSnapshot(
                 new ArrayList<>(),
                 number(items, GAP),
                 waiting(items),
-                items.stream().anyMatch(item -> item.kind().equals(COMPLETE)),
                 new ArrayList<>(),
                 number(items, COPY));
     }

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One side of a session's transfer between nodes without replicas. Earlier releases ignore it.
+ * One side of a session's transfer, as release 1.2 has stored it with one replica. It is only read.
  *
  * @param number orders this node's transfers
  * @param node the other node
@@ -37,28 +37,13 @@ public record TransferRecord(
         /** Sent to a node of a release that keeps no receipts. */
         UNVERIFIABLE,
         ACCEPTED,
-        /**
-         * The session began without an earlier one, whose messages may yet be forwarded. The
-         * request is 0 if the other node has that copy; otherwise the session came from there.
-         */
+        /** The session began without an earlier one, which a silent node had. */
         SKIPPED
     }
 
     /** Whether it is the receiver's side. */
     public boolean isReceipt() {
         return stage == Stage.RECEIVED || stage == Stage.SKIPPED;
-    }
-
-    public TransferRecord with(Stage next) {
-        return new TransferRecord(number, next, clientId, node, request, session, lastSequence);
-    }
-
-    @SuppressWarnings("EnumOrdinal") // its order is part of the format
-    public void put(Batch batch) {
-        batch.put(Kind.META).bytes(PREFIX).u64(number).value().u8(VERSION).u8(stage.ordinal());
-        RecordFields.text(batch, clientId);
-        RecordFields.text(batch, node);
-        batch.varint(request).varint(session).varint(lastSequence).end();
     }
 
     public void delete(Batch batch) {

@@ -39,8 +39,8 @@ public interface ClusterSessions {
     /** Gives up ownership; any will was claimed before. */
     void ended(String clientId);
 
-    /** Goes on forwarding for a recovered session that has moved to another node. */
-    default void resumeForwarding(SessionEntry entry) {}
+    /** Continues the move of a recovered session. */
+    default void resumeTransfer(SessionEntry entry) {}
 
     /** Publishes a will that the registry has granted. */
     interface WillPublisher {
@@ -82,7 +82,7 @@ public interface ClusterSessions {
         /** Runs {@code publish} on the shard, unless another node took the will from the record. */
         void claim(long expiry, Will will, WillPublisher publish);
 
-        /** Whether a due will waits for the registry. */
+        /** Whether a due will, or the news that the session is stored, waits for the registry. */
         boolean isClaiming();
 
         /** Call while {@link #isClaiming}; replaces the listener of an earlier connection. */

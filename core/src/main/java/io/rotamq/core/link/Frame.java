@@ -171,17 +171,12 @@ public sealed interface Frame {
 
     /**
      * Ends a {@link Take} or a {@link Handover}. The verdict is {@link Verdict#ACCEPTED} if the
-     * session continues at the sender, so that the receiver can delete its copy; {@link
-     * Verdict#NOT_OWNER} if the sender took none of it; {@link Verdict#GONE} if the outcome is
-     * unknown.
+     * sender has taken all of it; {@link Verdict#NOT_OWNER} if the sender took none of it; {@link
+     * Verdict#GONE} if the outcome is unknown.
      *
-     * @param revision the registry revision from which the session's subscriptions route to the
-     *     sender
+     * @param revision always 0; it keeps its place on the wire
      */
-    record Moved(long id, Verdict verdict, long revision) implements Frame {
-        /** In place of a revision: the registry did not answer in time. */
-        public static final long UNANNOUNCED = -1;
-    }
+    record Moved(long id, Verdict verdict, long revision) implements Frame {}
 
     /**
      * Requests a {@link Flushed} after all non-shared messages that the receiver routed before it

@@ -1,21 +1,13 @@
 package io.rotamq.core.migration;
 
-import io.rotamq.core.adoption.Signal;
-import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.durable.SubscriptionRecord;
-import io.rotamq.core.durable.TransferRecord;
-import io.rotamq.core.lifecycle.ClusterSessions.AcquireCallback;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
-import io.rotamq.core.lifecycle.SessionUser;
 import io.rotamq.core.link.Frame;
-import io.rotamq.core.loop.Timers.Timer;
 import io.rotamq.core.migration.request.Request;
-import io.rotamq.core.port.Identity;
-import io.rotamq.core.share.MessageStore;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,13 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
-import org.jspecify.annotations.Nullable;
 
 /** Receives sessions and forwarded messages from other nodes. Owned by one shard. */
 final class InboundTransfers {
-    private static final int CLAIM_ATTEMPTS = 60;
-    private static final long RETRY_MILLIS = 500;
 
     private final MigrationRouter router;
     private final MigrationLoop loop;
@@ -79,29 +67,25 @@ final class InboundTransfers {
             return;
         }
         router.replies.begin(request);
-        if (router.cluster.transfers().hasReceipt(chunk.clientId(), from, chunk.id())) {
-            // An earlier process has committed it.
-            accept(request, router.cluster.announcedRevision());
-        } else if (!received.isMessagesOnly()) {
-            new Offer(request, router.peers.process(from), received).claim();
+        if (!received.isMessagesOnly()) {
+            // A session comes only on request.
+            reply(request, Frame.Verdict.NOT_OWNER);
         } else if (!router.onShardOf(
                 chunk.clientId(), shard -> shard.inbound.deliverForwarded(request, received))) {
             reply(
                     request,
                     router.hasEnded(chunk.clientId())
                             ? Frame.Verdict.UNSTORABLE
-                            : Frame.Verdict.NOT_OWNER,
-                    0);
+                            : Frame.Verdict.NOT_OWNER);
         }
     }
 
-    void reply(Request request, Frame.Verdict verdict, long revision) {
-        router.replies.give(
-                request.node(), new Frame.Moved(request.id(), verdict, revision), sender);
+    void reply(Request request, Frame.Verdict verdict) {
+        router.replies.give(request.node(), new Frame.Moved(request.id(), verdict, 0), sender);
     }
 
     private void deliverForwarded(Request request, SessionSnapshot messages) {
-        deliverForwarded(request.node(), messages, verdict -> reply(request, verdict, 0));
+        deliverForwarded(request.node(), messages, verdict -> reply(request, verdict));
     }
 
     /** Queues forwarded messages for a session of this shard, and replies after the commit. */
@@ -127,97 +111,10 @@ final class InboundTransfers {
                 && !messages.deliveries().isEmpty();
     }
 
-    /** Tells a node that has missed the reply whether its transfer is committed here. */
-    void answerQuery(String from, Signal query) {
-        Request request = new Request(from, query.number());
-        IntConsumer answer = type -> query.reply(type).send(router.cluster.channels(), from);
-        if (router.replies.isOpen(request)) {
-            return;
-        }
-        if (loop.store() == null) {
-            answer.accept(Signal.TRANSFER_UNKNOWN);
-        } else if (router.cluster.transfers().hasReceipt(query.text(), from, query.number())) {
-            loop.afterCommit(() -> answer.accept(Signal.TRANSFER_COMMITTED), () -> {});
-        } else {
-            incomplete.remove(request);
-            router.replies.remember(request, Frame.Verdict.NOT_OWNER);
-            answer.accept(Signal.TRANSFER_REFUSED);
-        }
-    }
-
-    /** Makes the client's session keep receipts, until the node says that no stale copy is left. */
-    void skipped(String clientId, Request request) {
-        MessageStore store = loop.store();
-        if (store != null) {
-            TransferRecord record =
-                    new TransferRecord(
-                            store.ids().next(),
-                            TransferRecord.Stage.SKIPPED,
-                            clientId,
-                            request.node(),
-                            request.id(),
-                            0,
-                            0);
-            router.cluster.transfers().add(record);
-            record.put(store.journal().record());
-        }
-    }
-
-    /** The receipt shares the batch of the session's record, which is written last. */
-    private SessionEntry loadWithReceipt(Request request, SessionSnapshot snapshot) {
-        MessageStore store = loop.store();
-        if (store == null) {
-            return snapshots.load(snapshot, request.node());
-        }
-        TransferRecord receipt =
-                new TransferRecord(
-                        store.ids().next(),
-                        TransferRecord.Stage.RECEIVED,
-                        snapshot.session().clientId(),
-                        request.node(),
-                        request.id(),
-                        0,
-                        0);
-        if (snapshot.history().complete()) {
-            skipped(receipt.clientId(), request);
-        }
-        router.cluster.transfers().add(receipt);
-        SessionEntry entry = snapshots.load(snapshot, request.node());
-        receipt.put(store.journal().record());
-        return entry;
-    }
-
-    /**
-     * Loads a session that this node now owns, and replies once it is committed and its
-     * subscriptions are registered.
-     */
-    void load(Request request, SessionSnapshot snapshot, boolean willPublished) {
-        Cluster cluster = router.cluster;
-        SessionEntry entry = loadWithReceipt(request, snapshot);
-        List<SubscriptionFilter> filters =
-                snapshot.subscriptions().stream().map(SubscriptionRecord::filter).toList();
-        Timer timeout =
-                loop.schedule(
-                        cluster.settings().agreementWait(),
-                        () -> accept(request, Frame.Moved.UNANNOUNCED));
-        Runnable registered =
-                () -> {
-                    timeout.cancel();
-                    accept(request, cluster.announcedRevision());
-                };
-        if (!cluster.await(entry.clientId(), filters, () -> loop.execute(registered))) {
-            registered.run();
-        }
-        if (willPublished) {
-            owned.discardPublishedWill(entry);
-        }
-        entry.registration(owned.get(entry.clientId()));
-    }
-
     /**
      * Loads a frozen copy, and continues once it is committed and its subscriptions are registered.
      */
-    void loadFrozen(String from, SessionSnapshot snapshot, Runnable then) {
+    void loadFrozen(String from, SessionSnapshot snapshot, Runnable then, Runnable failed) {
         String clientId = snapshots.loadFrozen(snapshot, from).clientId();
         List<SubscriptionFilter> filters =
                 snapshot.subscriptions().stream().map(SubscriptionRecord::filter).toList();
@@ -226,10 +123,11 @@ final class InboundTransfers {
                     if (!router.cluster.await(clientId, filters, () -> loop.execute(then))) {
                         then.run();
                     }
-                });
+                },
+                failed);
     }
 
-    /** A stopping replicated node asks this one to fetch a session; it asks another if in vain. */
+    /** A stopping node asks this one to fetch a session; it asks another if in vain. */
     void fetchRequested(String from, String clientId) {
         if (!closed
                 && sessions.hasRoom()
@@ -245,66 +143,6 @@ final class InboundTransfers {
                                                     .replicated()
                                                     .adopters()
                                                     .containsKey(from)));
-        }
-    }
-
-    private void accept(Request request, long revision) {
-        loop.afterCommit(
-                () -> reply(request, Frame.Verdict.ACCEPTED, revision),
-                () -> reply(request, Frame.Verdict.GONE, 0));
-    }
-
-    /** A stopping node's session. An unanswered claim is retried, even after that node has gone. */
-    private final class Offer implements AcquireCallback {
-        private final Request request;
-        private final long incarnation;
-        private final SessionSnapshot snapshot;
-        private int attemptsLeft = CLAIM_ATTEMPTS;
-        private boolean claimable = true;
-        private boolean willPublished;
-
-        Offer(Request request, long incarnation, SessionSnapshot snapshot) {
-            this.request = request;
-            this.incarnation = incarnation;
-            this.snapshot = snapshot;
-        }
-
-        void claim() {
-            String clientId = snapshot.session().clientId();
-            if (closed
-                    || !sessions.hasRoom()
-                    || owned.isAcquiring(clientId)
-                    || router.directory.claim(clientId, loop.index()) != loop.index()) {
-                // If its client is connecting here it is fetched; otherwise it is offered again.
-                reply(request, Frame.Verdict.NOT_OWNER, 0);
-                return;
-            }
-            String user = SessionUser.of(Identity.offline(clientId, snapshot.session().username()));
-            owned.acquisitions.claim(
-                    clientId, user, snapshot.session().expiry(), this::isClaimable, this);
-        }
-
-        private boolean isClaimable(@Nullable OwnerRecord present) {
-            claimable =
-                    present != null
-                            && present.node().equals(request.node())
-                            && present.incarnation() == incarnation;
-            willPublished = present != null && present.isWillPublished();
-            return claimable;
-        }
-
-        @Override
-        public void acquired() {
-            load(request, snapshot, willPublished);
-        }
-
-        @Override
-        public void refused(String reason) {
-            if (claimable && attemptsLeft-- > 0) {
-                loop.schedule(RETRY_MILLIS, this::claim);
-            } else {
-                reply(request, Frame.Verdict.NOT_OWNER, 0);
-            }
         }
     }
 }

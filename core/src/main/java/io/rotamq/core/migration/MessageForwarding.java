@@ -1,27 +1,19 @@
 package io.rotamq.core.migration;
 
 import io.rotamq.core.cluster.ClusterShard;
-import io.rotamq.core.cluster.transfer.TransferLedger;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.durable.SessionSnapshot.Forwarding;
-import io.rotamq.core.durable.TransferRecord;
-import io.rotamq.core.durable.TransferRecord.Stage;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.loop.Timers.Timer;
-import io.rotamq.core.migration.request.Request;
 import io.rotamq.core.migration.snapshot.Deduplicator;
 import io.rotamq.core.paging.PageForwarding;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.session.SessionTransfer;
-import io.rotamq.core.share.MessageStore;
-import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,20 +27,13 @@ final class MessageForwarding {
     /** Keeps the new owner waiting and deduplicating, well within {@link Deduplicator#MEMORY}. */
     private static final long HEARTBEAT_MILLIS = 3_000;
 
-    private static final long TIMEOUT_MILLIS = 30_000;
-
-    /** In place of a count of the registry's wipes. */
-    private static final int NEVER = -1;
-
     private final MigrationRouter router;
     private final MigrationLoop loop;
     private final SessionLifecycle sessions;
     private final SessionSnapshots snapshots;
     private final ReliableSender sender;
     private final ClusterShard clusterShard;
-    private final TransferLedger ledger;
     private int active;
-    private int onlyInMemory;
 
     MessageForwarding(
             MigrationRouter router,
@@ -63,136 +48,32 @@ final class MessageForwarding {
         this.snapshots = snapshots;
         this.sender = sender;
         this.clusterShard = clusterShard;
-        this.ledger = router.cluster.transfers();
-        PageForwarding pages = loop.pages();
-        if (pages != null) {
-            pages.connect(this::sendPage);
-        }
+
+        loop.pages().connect(this::sendPage);
     }
 
     boolean isIdle() {
-        PageForwarding pages = loop.pages();
-        return active == 0 && onlyInMemory == 0 && (pages == null || pages.isIdle());
+        return active == 0 && loop.pages().isIdle();
     }
 
-    /** The unconfirmed messages of a node without a store. */
-    int inFlight() {
-        return onlyInMemory;
-    }
-
-    /** Whether the ledger decides on this session's transfers, and not the registry. */
-    boolean isRecorded(SessionEntry entry) {
-        return entry.session().isDurable() && !router.cluster.settings().replicated();
-    }
-
-    List<TransferRecord> transfers(SessionEntry entry) {
-        return ledger.sent(entry.clientId(), entry.session().storeId());
-    }
-
-    /** Records that a snapshot, which was just taken, goes to another node. */
-    void recordTransfer(SessionEntry entry, Request request) {
-        MessageStore store = loop.store();
-        if (store != null && isRecorded(entry)) {
-            record(
-                    new TransferRecord(
-                            store.ids().next(),
-                            ledger.keepsReceipts(request.node()) ? Stage.SENT : Stage.UNVERIFIABLE,
-                            entry.clientId(),
-                            request.node(),
-                            request.id(),
-                            entry.session().storeId(),
-                            entry.session().transfer().lastSequence()));
-        }
-    }
-
-    void record(TransferRecord transfer) {
-        MessageStore store = loop.store();
-        if (store != null) {
-            ledger.add(transfer);
-            transfer.put(store.journal().record());
-        }
-    }
-
-    /** Ends these transfers, once what was decided about them is committed. */
-    void finish(List<TransferRecord> transfers) {
-        MessageStore store = loop.store();
-        if (store != null && !transfers.isEmpty()) {
-            store.journal()
-                    .afterCommit(
-                            () -> transfers.forEach(each -> ledger.finish(each, store.journal())));
-        }
-    }
-
-    /**
-     * Another node has committed this evicted session.
-     *
-     * @param revision at which it registered the subscriptions
-     */
-    void accepted(SessionEntry entry, Request request, long revision) {
-        begin(entry, request, router.owners.wipes()).awaitRoutes(revision);
-    }
-
-    /** The same, if only its receipt or the registry says so. */
-    void resume(SessionEntry entry, @Nullable Request request) {
-        if (request == null && entry.snapshots() != SessionEntry.Snapshots.LATEST) {
-            entry.session().transfer().keepNonSharedMessages();
-        }
-        Forwarder forwarder = begin(entry, request, NEVER);
-        // It may have unsubscribed while it was in doubt, or before a restart.
-        forwarder.endAwaited |= request != null;
-        withCurrentRevision(entry, forwarder::awaitRoutes);
-    }
-
-    /** Runs an action once no message that older routes have sent here is still on its way. */
-    void afterCurrentRoutes(SessionEntry entry, Runnable action) {
-        withCurrentRevision(entry, revision -> clusterShard.flush(revision, action));
-    }
-
-    /** The new owner registered the subscriptions before the registry or its receipt told of it. */
-    private void withCurrentRevision(SessionEntry entry, LongConsumer action) {
-        Runnable run =
-                () -> {
-                    SessionOwners.Known owner = router.owners.owner(entry.clientId());
-                    long epoch = owner == null ? 0 : owner.epoch();
-                    action.accept(Math.max(router.cluster.membership().revision(), epoch));
-                };
-        router.owners.afterSnapshot(() -> loop.execute(run));
-    }
-
-    private Forwarder begin(SessionEntry entry, @Nullable Request request, int ownerSeen) {
+    /** The registry says that another node has committed this evicted session. */
+    void resume(SessionEntry entry) {
         active++;
-        for (TransferRecord each : transfers(entry)) {
-            if (new Request(each.node(), each.request()).equals(request)) {
-                entry.session().transfer().markSnapshotSent(each.lastSequence());
-                record(each.with(Stage.ACCEPTED));
-            }
+        if (entry.snapshots() != SessionEntry.Snapshots.LATEST) {
+            entry.session().transfer().keepNonSharedMessages();
         }
         entry.migrationState(MigrationState.TRANSFERRED);
         entry.session().transfer().snapshotAccepted();
         // A later session of the client may be stored by another shard.
         loop.flush();
-        return new Forwarder(entry, ownerSeen);
-    }
-
-    /**
-     * Keeps the owner waiting while it is unknown whether a transfer has arrived. The session may
-     * have moved on to a node that hears this one, and would take its silence for the end.
-     */
-    void beatWhile(SessionEntry entry, BooleanSupplier unanswered) {
-        loop.schedule(
-                HEARTBEAT_MILLIS,
-                () -> {
-                    if (unanswered.getAsBoolean()) {
-                        sendHeartbeat(entry);
-                        beatWhile(entry, unanswered);
-                    }
-                });
+        Forwarder forwarder = new Forwarder(entry);
+        router.owners.afterSnapshot(() -> loop.execute(forwarder::awaitRoutes));
     }
 
     /** A node without the registry does not know where the session is, so it tells all. */
     private void sendHeartbeat(SessionEntry entry) {
         SessionSnapshot heartbeat = snapshots.heartbeat(entry);
-        send(heartbeat, NEVER, _ -> {});
+        send(heartbeat, _ -> {});
         if (router.cluster.isOutdated()) {
             router.peers.live().stream()
                     .filter(
@@ -206,57 +87,15 @@ final class MessageForwarding {
 
     /** Ends an evicted session that no other node has, and forwards its non-shared messages. */
     void endAndForward(SessionEntry entry) {
-        SessionSnapshot unstored = snapshots.drainQueued(entry);
+        entry.session().transfer().pageNonShared();
         sessions.endEvicted(entry);
-        finish(transfers(entry));
-        forward(entry, unstored);
     }
 
-    /** Forwards the non-shared messages of an evicted session that stays in its groups. */
-    void unsubscribeAndForward(SessionEntry entry) {
-        SessionSnapshot unstored = snapshots.drainQueued(entry);
-        entry.session().transfer().unsubscribeNonShared();
-        forward(entry, unstored);
-    }
-
-    private void forward(SessionEntry entry, SessionSnapshot unstored) {
-        if (!unstored.deliveries().isEmpty()) {
-            onlyInMemory += unstored.deliveries().size();
-            Runnable forward = () -> forwardUnstored(unstored, loop.now() + TIMEOUT_MILLIS);
-            if (router.isReplicated(entry)) {
-                // If this node is fenced, its adopter has handed them over already.
-                loop.afterCommit(forward);
-            } else {
-                forward.run();
-            }
-        }
-    }
-
-    private void forwardUnstored(SessionSnapshot messages, long deadline) {
-        send(
-                messages,
-                router.owners.wipes(),
-                verdict -> {
-                    if (verdict == Frame.Verdict.NOT_OWNER && loop.now() < deadline) {
-                        loop.schedule(INTERVAL_MILLIS, () -> forwardUnstored(messages, deadline));
-                        return;
-                    }
-                    onlyInMemory -= messages.deliveries().size();
-                    if (verdict != Frame.Verdict.ACCEPTED) {
-                        drop(
-                                messages,
-                                verdict == Frame.Verdict.GONE
-                                        ? DropReason.PEER_LOST
-                                        : DropReason.SESSION_ENDED);
-                    }
-                });
-    }
-
-    private void drop(SessionSnapshot messages, DropReason reason) {
+    private void drop(SessionSnapshot messages) {
         if (!messages.deliveries().isEmpty()) {
             loop.meter()
                     .drop(
-                            reason,
+                            DropReason.SESSION_ENDED,
                             messages.deliveries().size(),
                             LogSubject.of("client", messages.session().clientId()),
                             "its session moved to another node, and ended or was lost there");
@@ -266,14 +105,12 @@ final class MessageForwarding {
     /**
      * Sends messages to the current owner of their session, and reports the verdict on this shard.
      * {@code UNSTORABLE} means that the session exists nowhere.
-     *
-     * @param ownerSeen the registry's wipes when the session last had an owner
      */
-    private void send(SessionSnapshot messages, int ownerSeen, Consumer<Frame.Verdict> answered) {
+    private void send(SessionSnapshot messages, Consumer<Frame.Verdict> answered) {
         String clientId = messages.session().clientId();
         boolean complete = router.knowsAllOwners();
         SessionOwners.Known owner = router.owners.owner(clientId);
-        complete &= ownerSeen == router.owners.wipes() || !router.awaitsOwners();
+
         Consumer<Frame.Verdict> reply = verdict -> loop.execute(() -> answered.accept(verdict));
         if (owner == null && !complete) {
             reply.accept(Frame.Verdict.NOT_OWNER);
@@ -282,9 +119,8 @@ final class MessageForwarding {
         } else if (!send(owner, messages, reply)) {
             boolean awaited =
                     router.peers.isLive(owner.holder())
-                            || router.peers.isReplicated(owner)
-                            || !router.peers.hasApplied(owner.epoch())
-                            || (owner.persistent() && router.isStoredUnreplicated());
+                            || router.peers.isStored(owner)
+                            || !router.peers.hasApplied(owner.epoch());
             reply.accept(awaited ? Frame.Verdict.NOT_OWNER : Frame.Verdict.UNSTORABLE);
         }
     }
@@ -309,11 +145,9 @@ final class MessageForwarding {
     /**
      * The owner's wait does not run out while it cannot hear this node, however long that takes.
      */
-    private void repeatEnd(SessionSnapshot last, int ownerSeen, Frame.Verdict verdict) {
+    private void repeatEnd(SessionSnapshot last, Frame.Verdict verdict) {
         if (verdict == Frame.Verdict.NOT_OWNER || verdict == Frame.Verdict.GONE) {
-            loop.schedule(
-                    HEARTBEAT_MILLIS,
-                    () -> send(last, ownerSeen, next -> repeatEnd(last, ownerSeen, next)));
+            loop.schedule(HEARTBEAT_MILLIS, () -> send(last, next -> repeatEnd(last, next)));
         }
     }
 
@@ -337,8 +171,7 @@ final class MessageForwarding {
                 };
         if ((owner == null && !complete) || router.cluster.isOutdated()) {
             retry.run();
-        } else if (owner == null && router.awaitsOwners()) {
-            loop.execute(() -> outcome.accept(PageForwarding.Outcome.UNKNOWN));
+
         } else if (owner == null || router.hasEnded(clientId)) {
             loop.execute(() -> outcome.accept(PageForwarding.Outcome.GONE));
         } else if (!send(owner, page, verdict -> loop.execute(() -> answered.accept(verdict)))) {
@@ -349,33 +182,26 @@ final class MessageForwarding {
     /** Forwards what a moved session has queued since its snapshot, one batch at a time. */
     private final class Forwarder {
         private final SessionEntry entry;
-        private boolean endAwaited;
-        private int ownerSeen;
+        private final boolean endAwaited;
         private boolean flushed;
         private Timer heartbeat = loop.schedule(HEARTBEAT_MILLIS, this::beat);
 
         /** Null while a batch is on its way. */
         private @Nullable Timer pause;
 
-        Forwarder(SessionEntry entry, int ownerSeen) {
+        Forwarder(SessionEntry entry) {
             this.entry = entry;
-            this.ownerSeen = ownerSeen;
+
             this.endAwaited = entry.session().transfer().forwardsNonShared();
         }
 
-        void awaitRoutes(long revision) {
-            flush(revision);
+        /** The new owner has registered the subscriptions before it committed the move. */
+        void awaitRoutes() {
+            SessionOwners.Known owner = router.owners.owner(entry.clientId());
+            long epoch = owner == null ? 0 : owner.epoch();
+            clusterShard.flush(
+                    Math.max(router.cluster.membership().revision(), epoch), this::routesUpdated);
             next();
-        }
-
-        private void flush(long revision) {
-            if (revision == Frame.Moved.UNANNOUNCED) {
-                // Until the registry is back, other nodes know only the route to this one.
-                loop.schedule(
-                        TIMEOUT_MILLIS, () -> flush(router.cluster.isOutdated() ? revision : 0));
-            } else {
-                clusterShard.flush(revision, this::routesUpdated);
-            }
         }
 
         /**
@@ -407,17 +233,10 @@ final class MessageForwarding {
                 pause = loop.schedule(INTERVAL_MILLIS, this::next);
             } else {
 
-                noteOwner();
                 SessionTransfer.QueuedMessages rest = snapshots.copyQueued(entry);
                 loop.afterCommit(
-                        entry,
-                        () -> send(rest.messages(), ownerSeen, verdict -> answered(rest, verdict)));
+                        entry, () -> send(rest.messages(), verdict -> answered(rest, verdict)));
             }
-        }
-
-        private void noteOwner() {
-            int wipes = router.owners.wipes();
-            ownerSeen = router.owners.owner(entry.clientId()) == null ? ownerSeen : wipes;
         }
 
         /**
@@ -426,13 +245,13 @@ final class MessageForwarding {
          */
         private void beat() {
             heartbeat = loop.schedule(HEARTBEAT_MILLIS, this::beat);
-            noteOwner();
+
             sendHeartbeat(entry);
         }
 
         private void answered(SessionTransfer.QueuedMessages rest, Frame.Verdict verdict) {
             if (verdict == Frame.Verdict.UNSTORABLE) {
-                drop(rest.messages(), DropReason.SESSION_ENDED);
+                drop(rest.messages());
             }
             boolean settled =
                     verdict == Frame.Verdict.UNSTORABLE || verdict == Frame.Verdict.ACCEPTED;
@@ -450,7 +269,7 @@ final class MessageForwarding {
             heartbeat.cancel();
             SessionSnapshot last = snapshots.copyQueued(entry).messages();
             snapshots.deleteMoved(entry);
-            finish(transfers(entry));
+
             if (endAwaited) {
                 reportEnd(last.withForwarding(Forwarding.ENDED), loop.now() + Deduplicator.MEMORY);
             } else {
@@ -462,13 +281,12 @@ final class MessageForwarding {
         private void reportEnd(SessionSnapshot last, long deadline) {
             send(
                     last,
-                    ownerSeen,
                     verdict -> {
                         if (verdict == Frame.Verdict.NOT_OWNER && loop.now() < deadline) {
                             loop.schedule(INTERVAL_MILLIS, () -> reportEnd(last, deadline));
                         } else {
                             loop.afterCommit(() -> active--);
-                            repeatEnd(last, ownerSeen, verdict);
+                            repeatEnd(last, verdict);
                         }
                     });
         }

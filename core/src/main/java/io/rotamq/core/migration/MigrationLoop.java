@@ -13,8 +13,8 @@ import io.rotamq.core.port.Meter;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.mqtt.Will;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /** A shard's timers, request identifiers and will publishing, as migration uses them. */
 final class MigrationLoop {
@@ -59,15 +59,12 @@ final class MigrationLoop {
         loop.storage().flush();
     }
 
-    /** Null without a store. */
-    @Nullable PageForwarding pages() {
-        MessageStore store = loop.storage().messageStore();
-        return store == null ? null : store.pager().forwarding();
+    PageForwarding pages() {
+        return store().pager().forwarding();
     }
 
-    /** Null without a store. */
-    @Nullable MessageStore store() {
-        return loop.storage().messageStore();
+    MessageStore store() {
+        return Objects.requireNonNull(loop.storage().messageStore());
     }
 
     Meter meter() {
@@ -79,7 +76,7 @@ final class MigrationLoop {
         loop.storage().afterCommit(Journal.Action.eitherWay(action));
     }
 
-    /** For an answer on which another node deletes its copy. */
+    /** For a step after which another node deletes its copy. */
     void afterCommit(Runnable committed, Runnable failed) {
         loop.storage()
                 .afterCommit(
@@ -117,10 +114,6 @@ final class MigrationLoop {
 
     Request unsolicitedRequest(String node) {
         return new Request(node, UNSOLICITED | request());
-    }
-
-    static boolean isUnsolicited(long request) {
-        return (request & UNSOLICITED) != 0;
     }
 
     static int shardOf(long request) {

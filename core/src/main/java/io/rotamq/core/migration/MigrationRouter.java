@@ -1,7 +1,6 @@
 package io.rotamq.core.migration;
 
 import io.rotamq.core.adoption.RegistryCompleteness;
-import io.rotamq.core.adoption.Signal;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterPorts;
 import io.rotamq.core.cluster.ClusterShard;
@@ -55,12 +54,7 @@ public final class MigrationRouter {
         this.cluster = cluster;
         this.directory = directory;
         this.peers = new PeerView(cluster);
-        this.owners =
-                new SessionOwners(
-                        ports.node(),
-                        ports.incarnation(),
-                        ports.registry(),
-                        ports.settings().replicated());
+        this.owners = new SessionOwners(ports.node(), ports.incarnation(), ports.registry());
         AtomicLong requests =
                 new AtomicLong((ports.incarnation() & INCARNATION_MASK) << INCARNATION_SHIFT);
         List<MigrationLoop> loops =
@@ -80,7 +74,10 @@ public final class MigrationRouter {
         cluster.ownerListener(owners);
         cluster.sessionListener(events);
         owners.listen(events);
-        cluster.replicated().onTransferSignal(this::transferSignal);
+        cluster.replicated()
+                .onTransferSignal(
+                        (from, answer) ->
+                                onEveryShard(shard -> shard.interrupted.answered(from, answer)));
         cluster.replicated()
                 .onFetchRequest(
                         (from, clientId) ->
@@ -120,27 +117,14 @@ public final class MigrationRouter {
      * record may be yet to come. Call it before looking the owner up.
      */
     boolean knowsAllOwners() {
-        RegistryCompleteness completeness = cluster.replicated().completeness();
         return cluster.isViewComplete()
-                && (!completeness.isEnabled()
-                        || completeness.own() == RegistryCompleteness.Level.COMPLETE);
+                && cluster.replicated().completeness().own() == RegistryCompleteness.Level.COMPLETE;
     }
 
-    /** Whether this node has a store, and no other node has a replica of it. */
-    boolean isStoredUnreplicated() {
-        return !cluster.settings().replicated() && shards.getFirst().loop.store() != null;
-    }
-
-    /** Whether a node without replicas may yet restore the record of a session. */
-    boolean awaitsOwners() {
-        return isStoredUnreplicated() && !cluster.knownNodes().isSettled();
-    }
-
-    /** Whether the registry names this replicated node for a session that it does not have. */
+    /** Whether the registry names this node for a session that it does not have. */
     boolean hasEnded(String clientId) {
         SessionOwners.Known owner = owners.owner(clientId);
-        return cluster.settings().replicated()
-                && owner != null
+        return owner != null
                 && owner.holder().equals(peers.self())
                 && directory.shardOf(clientId) < 0
                 && owner.equals(owners.owner(clientId));
@@ -164,9 +148,9 @@ public final class MigrationRouter {
                 && !entry.isSuperseded();
     }
 
-    /** Whether the session moves by {@link ReplicatedTransfers}. */
-    boolean isReplicated(SessionEntry entry) {
-        return cluster.settings().replicated() && entry.session().expiryInterval() > 0;
+    /** Whether the session outlives its connection, and so moves as a frozen copy. */
+    boolean isStored(SessionEntry entry) {
+        return entry.session().expiryInterval() > 0;
     }
 
     /** Runs an action on the shard of a client's session; false if there is none. */
@@ -189,7 +173,7 @@ public final class MigrationRouter {
         }
     }
 
-    /** A lost node restores its records only when it is adopted. */
+    /** A lost node restores its records only when it is back or adopted. */
     private void forgetUnrestored(MigrationLoop loop, int wipe, boolean waited) {
         boolean whole = cluster.replicated().areAllRegistered();
         if (whole && waited) {
@@ -204,7 +188,7 @@ public final class MigrationRouter {
             restoration.cancel();
         }
         RegistryCompleteness completeness = cluster.replicated().completeness();
-        if (completeness.isEnabled() && completeness.own() != RegistryCompleteness.Level.COMPLETE) {
+        if (completeness.own() != RegistryCompleteness.Level.COMPLETE) {
             RecordRestoration next =
                     new RecordRestoration(completeness, shards.size(), cluster.confirmation());
             restoration = next;
@@ -213,81 +197,37 @@ public final class MigrationRouter {
                             next.follow(
                                     shards.indexOf(shard),
                                     shard,
-                                    shard.reconciler.replicatedClients()));
+                                    shard.reconciler.storedClients()));
         }
     }
 
     private void take(String from, Frame.Take take) {
         if (fetchRequests.isNew(new Request(from, take.id()), peers::send)
                 && !onShardOf(take.clientId(), shard -> shard.take(from, take))) {
-            findOffered(from, take, 0);
+            findEnded(from, take, 0);
         }
     }
 
-    /**
-     * A session that is offered or sent has left the directory, so the shards are asked in turn.
-     */
-    private void findOffered(String from, Frame.Take take, int index) {
+    /** A session that has ended has left the directory, so the shards are asked in turn. */
+    private void findEnded(String from, Frame.Take take, int index) {
         onShard(
                 index,
                 shard -> {
                     shard.owned.supersedeEnded(take);
-                    if (index + 1 == shards.size() || shard.outbound.isLeaving(take.clientId())) {
+                    if (index + 1 == shards.size()) {
                         shard.take(from, take);
                     } else {
-                        findOffered(from, take, index + 1);
+                        findEnded(from, take, index + 1);
                     }
                 });
     }
 
     private void unclaimed(String from, Frame.Unclaimed query) {
-        Consumer<Frame.Verdict> reply =
-                verdict -> peers.send(from, new Frame.Moved(query.id(), verdict, 0));
-        Consumer<SessionMigration> refuse =
-                shard -> {
-                    if (!shard.owned.isAcquiring(query.clientId())) {
-                        reply.accept(Frame.Verdict.NOT_OWNER);
-                    }
-                };
-        if (!onShardOf(query.clientId(), refuse)) {
-            // Without a store, a crash may have erased a session that has replaced the sender's.
-            reply.accept(
-                    isStoredUnreplicated() ? Frame.Verdict.UNSTORABLE : Frame.Verdict.NOT_OWNER);
-        }
-    }
-
-    /** A query goes to the shard that gets the chunks of its transfer, so it follows them. */
-    private void transferSignal(String from, Signal signal) {
-        if (signal.type() == Signal.RELEASE_QUERY) {
-            releaseIfNoCopy(from, signal, 0);
-            return;
-        }
-        if (signal.type() != Signal.TRANSFER_QUERY) {
-            onEveryShard(shard -> shard.copies.answered(from, signal));
-            return;
-        }
-        long id = signal.number();
-        onShard(
-                MigrationLoop.isUnsolicited(id)
-                        ? signal.text().hashCode()
-                        : MigrationLoop.shardOf(id),
-                shard -> shard.answerQuery(from, signal));
-    }
-
-    private void releaseIfNoCopy(String from, Signal query, int index) {
-        if (index == shards.size()) {
-            query.reply(Signal.RELEASE_RECEIPT).send(cluster.channels(), from);
-            return;
-        }
-        onShard(
-                index,
-                shard -> {
-                    if (!shard.copies.hasCopy(query.text())
-                            && !shard.outbound.isLeaving(query.text())) {
-                        shard.loop.afterCommit(
-                                () -> releaseIfNoCopy(from, query, index + 1), () -> {});
-                    }
-                });
+        Frame.Verdict verdict =
+                directory.shardOf(query.clientId()) < 0
+                        ? Frame.Verdict.UNSTORABLE
+                        : Frame.Verdict.NOT_OWNER;
+        peers.send(from, new Frame.Moved(query.id(), verdict, 0));
     }
 
     private final class Events implements Cluster.SessionListener, SessionOwners.Listener {

@@ -76,7 +76,7 @@ final class OrphanedSessions {
         String self = owners.self();
         Orphan known = orphans.get(clientId);
         if (isLeft(clientId, owner.node())
-                && !awaitsAdoption(owner)
+                && !awaitsRecovery(owner)
                 && (known == null || known.epoch < owner.epoch())
                 && (owner.node().equals(self)
                         || RendezvousHash.owner(clientId, live).equals(self))) {
@@ -86,10 +86,10 @@ final class OrphanedSessions {
         }
     }
 
-    /** Only the node that recovers a replicated session knows when it expires. */
-    private boolean awaitsAdoption(SessionOwners.Known owner) {
+    /** Only the node that recovers a stored session knows when it expires. */
+    private boolean awaitsRecovery(SessionOwners.Known owner) {
         return !owner.hasWill()
-                && (others.isReplicated(owner)
+                && (others.isStored(owner)
                         || (owner.move() != null && owner.holder().equals(owners.self())));
     }
 
@@ -159,7 +159,7 @@ final class OrphanedSessions {
 
         private void due(OwnerRecord record) {
             if (isLeft(clientId, record.node())
-                    && !awaitsAdoption(SessionOwners.of(record, epoch))) {
+                    && !awaitsRecovery(SessionOwners.of(record, epoch))) {
                 writing++;
                 write(
                         record.hasWills()

@@ -1,121 +1,180 @@
 package io.rotamq.core.migration;
 
+import io.rotamq.core.adoption.Signal;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
-import io.rotamq.core.lifecycle.LostSubscriptions;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.migration.request.Request;
 import io.rotamq.core.migration.request.TransferQueue;
-import java.util.HashMap;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import io.rotamq.core.registry.RendezvousHash;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
- * Sends sessions to new owners that request them. Owned by one shard.
+ * Sends sessions to their new owners. Owned by one shard.
  *
- * <p>A transfer is journalled before it is sent, and the session is kept until the reply. If no
- * reply comes, {@link SupersededCopies} finds out what became of it.
+ * <p>The new owner's record names this node as the source. Both nodes store a frozen copy, and the
+ * write that removes the source from the record commits the migration. Whichever of them crashes,
+ * {@link OwnershipReconciler} resumes the one copy that the record names.
  */
 final class OutboundTransfers {
-    private static final long RETRY_MILLIS = 100;
+    /**
+     * Sent in place of a will's fingerprint, which is always odd: no client is connecting, so the
+     * will migrates too.
+     */
+    static final long KEEP_WILL = 2;
 
-    /** How long a transfer waits for a silent node. */
-    private static final long TIMEOUT_MILLIS = 30_000;
+    /** Leaves room on the link and in the registry for clients that are reconnecting. */
+    private static final int MAXIMUM_OFFERS = 512;
+
+    private static final long OFFER_MILLIS = 1_000;
+
+    /** After one refusal, those of the queued transfers may follow within this time. */
+    private static final long REFUSAL_MILLIS = 100;
 
     private final MigrationRouter router;
     private final MigrationLoop loop;
     private final SessionLifecycle sessions;
     private final SessionSnapshots snapshots;
     private final ReliableSender sender;
-    private final MessageForwarding forwarding;
-    private final ShutdownHandover handover;
-    private final SupersededCopies copies;
     private final TransferQueue queue;
-
-    /** The number of unanswered transfers of each client. */
-    private final Map<String, Integer> active = new HashMap<>();
+    private final Set<SessionEntry> offered = new HashSet<>();
+    private Iterator<SessionEntry> candidates = Collections.emptyIterator();
 
     OutboundTransfers(
             MigrationRouter router,
             MigrationLoop loop,
-            MigrationRouter.Participant shard,
-            ReliableSender sender,
-            MessageForwarding forwarding,
-            ShutdownHandover handover,
-            SupersededCopies copies) {
+            SessionLifecycle sessions,
+            SessionSnapshots snapshots,
+            ReliableSender sender) {
         this.router = router;
         this.loop = loop;
-        this.sessions = shard.sessions();
-        this.snapshots = shard.snapshots();
-        this.copies = copies;
+        this.sessions = sessions;
+        this.snapshots = snapshots;
         this.sender = sender;
-        this.forwarding = forwarding;
-        this.handover = handover;
         this.queue = new TransferQueue(loop::execute);
     }
 
-    boolean isIdle() {
-        return active.isEmpty();
+    /** Whether the request belongs to the migration that the registry shows. */
+    boolean isCurrent(String from, Frame.Take take) {
+        SessionOwners.Known owner = router.owners.owner(take.clientId());
+        SessionOwners.Move move = owner == null ? null : owner.move();
+        return owner != null
+                && move != null
+                && owner.node().equals(from)
+                && move.source().equals(router.peers.self())
+                && take.epoch() > move.after();
     }
 
-    /**
-     * Whether the client's session has left the directory for another node, which has not answered.
-     */
-    boolean isLeaving(String clientId) {
-        return active.containsKey(clientId) || handover.isOffered(clientId);
-    }
-
-    /** Deals with a request for a copy that another node may have; false for any other. */
-    boolean takeInDoubt(
-            @Nullable SessionEntry entry, String from, Frame.Take take, Runnable retry) {
-        if (take.will() == SessionFetcher.SEARCH && isLeaving(take.clientId())) {
-            loop.schedule(RETRY_MILLIS, retry);
-            return true;
-        }
-        if (entry == null || !forwarding.isRecorded(entry)) {
-            return false;
-        }
-        if (take.will() == SessionFetcher.SEARCH
-                && entry.migrationState() == MigrationState.OFFERED) {
-            copies.doubt(entry, true);
-            retry.run();
-            return true;
-        }
-        if (entry.migrationState() != MigrationState.TRANSFERRED) {
-            return false;
-        }
-        // A request that an earlier process has answered in part must end before the doubt can.
-        boolean repeated =
-                forwarding.transfers(entry).stream()
-                        .anyMatch(each -> each.request() == take.id() && each.node().equals(from));
-        if (copies.isUndecided(entry) && !repeated && !take.discard()) {
-            loop.schedule(RETRY_MILLIS, retry);
-        } else {
-            deny(from, take);
-        }
-        return true;
-    }
-
-    void take(String from, Frame.Take take) {
-        SessionEntry local = sessions.find(take.clientId());
-        SessionEntry entry = withdraw(take);
-        if (local != null && local.registration() instanceof Ownership ownership) {
+    void send(SessionEntry entry, String from, Frame.Take take) {
+        entry.superseded(true);
+        sessions.suspend(entry);
+        if (entry.registration() instanceof Ownership ownership) {
             ownership.superseded(take);
         }
-        if (entry == null) {
-            deny(from, take);
-            return;
+        if (take.will() != KEEP_WILL) {
+            entry.takePendingWill();
         }
-        forwarding.finish(forwarding.transfers(entry));
-        entry.takePendingWill();
-        boolean willDue = router.owners.dueWills().take(take.will());
-        active.merge(take.clientId(), 1, Integer::sum);
+        freeze(entry);
         Request request = new Request(from, take.id());
+        boolean willDue = router.owners.dueWills().take(take.will());
         router.fetchRequests.promise(request, willDue);
         queue.add(
-                request, entry.session().transfer().bytes(), new Transfer(entry, request, willDue));
+                request,
+                entry.session().transfer().bytes(),
+                new TransferQueue.Transfer() {
+                    @Override
+                    public void begin(Runnable done) {
+                        Runnable end =
+                                () -> {
+                                    abandon();
+                                    done.run();
+                                };
+                        if (isFrozen(entry) && isCurrent(from, take)) {
+                            transmit(entry, request, willDue, end);
+                        } else {
+                            end.run();
+                        }
+                    }
+
+                    @Override
+                    public void abandon() {
+                        router.fetchRequests.abandon(request);
+                    }
+                });
+    }
+
+    private void transmit(SessionEntry entry, Request request, boolean willDue, Runnable done) {
+        SessionSnapshot snapshot = snapshots.snapshot(entry);
+        entry.snapshots(
+                entry.snapshots() == SessionEntry.Snapshots.NONE
+                        ? SessionEntry.Snapshots.LATEST
+                        : SessionEntry.Snapshots.UNKNOWN);
+        loop.afterCommit(
+                entry,
+                () ->
+                        sender.ask(
+                                request,
+                                snapshot,
+                                (items, last) ->
+                                        new Frame.Session(request.id(), willDue, items, last),
+                                answer -> {
+                                    if (answer.verdict() == Frame.Verdict.ACCEPTED) {
+                                        done.run();
+                                    } else {
+                                        loop.schedule(REFUSAL_MILLIS, done);
+                                    }
+                                }));
+    }
+
+    private static void freeze(SessionEntry entry) {
+        entry.migrationState(MigrationState.OFFERED);
+        entry.session().transfer().freeze();
+    }
+
+    private boolean isFrozen(SessionEntry entry) {
+        return entry.migrationState() == MigrationState.OFFERED
+                && entry.equals(sessions.find(entry.clientId()));
+    }
+
+    /** Asks other nodes to fetch more of a stopping node's sessions; true once none is left. */
+    boolean handOver(Predicate<SessionEntry> isReady) {
+        offered.removeIf(entry -> !isFrozen(entry));
+        if (!candidates.hasNext()) {
+            candidates = sessions.all().iterator();
+        }
+        while (candidates.hasNext() && offered.size() < MAXIMUM_OFFERS) {
+            SessionEntry entry = candidates.next();
+            if (entry.equals(sessions.find(entry.clientId()))
+                    && isReady.test(entry)
+                    && offered.add(entry)) {
+                sessions.suspend(entry);
+                freeze(entry);
+                loop.afterCommit(() -> offer(entry, 0));
+            }
+        }
+        return sessions.size() == 0;
+    }
+
+    private void offer(SessionEntry entry, int attempt) {
+        if (!isFrozen(entry)) {
+            return;
+        }
+        List<String> successors = router.cluster.membership().successors();
+        if (!successors.isEmpty() && !entry.isSuperseded()) {
+            int preferred = successors.indexOf(RendezvousHash.owner(entry.clientId(), successors));
+            new Signal(Signal.FETCH_SESSION, 0, entry.clientId())
+                    .send(
+                            router.cluster.channels(),
+                            successors.get((preferred + attempt) % successors.size()));
+        }
+        loop.schedule(OFFER_MILLIS, () -> offer(entry, attempt + 1));
     }
 
     /** Replies that there is no session here for the requester. */
@@ -126,7 +185,7 @@ final class OutboundTransfers {
                     router.fetchRequests.close(new Request(from, take.id()), willDue);
                     sender.sendOnce(from, Frame.Session.none(take.id(), willDue));
                 };
-        if (router.cluster.settings().replicated() && sessions.isEnding(take.clientId())) {
+        if (sessions.isEnding(take.clientId())) {
             loop.afterCommit(reply);
         } else {
             reply.run();
@@ -141,112 +200,5 @@ final class OutboundTransfers {
 
     void dead(String peer) {
         queue.peerLost(peer);
-    }
-
-    /** Evicts the requested session; null if there is none, or the request ends it. */
-    private @Nullable SessionEntry withdraw(Frame.Take take) {
-
-        // The registry still named this node, so no successor has accepted an offer.
-        SessionEntry offered = handover.cancel(take.clientId());
-        if (offered != null) {
-            if (!take.discard()) {
-                return offered;
-            }
-            sessions.wills().publishPending(offered);
-            sessions.endEvicted(offered);
-            forwarding.finish(forwarding.transfers(offered));
-            return null;
-        }
-        SessionEntry entry = sessions.find(take.clientId());
-        if (entry == null) {
-            return null;
-        }
-        if (take.discard()
-                || entry.session().expiryInterval() == 0
-                || LostSubscriptions.needsNewSession(entry)) {
-            sessions.discard(entry);
-            return null;
-        }
-        sessions.evict(entry);
-        return entry;
-    }
-
-    private final class Transfer implements TransferQueue.Transfer {
-        private final SessionEntry entry;
-        private final Request request;
-        private final boolean willDue;
-        private boolean closed;
-
-        Transfer(SessionEntry entry, Request request, boolean willDue) {
-            this.entry = entry;
-            this.request = request;
-            this.willDue = willDue;
-        }
-
-        @Override
-        public void begin(Runnable done) {
-            begin(done, loop.now());
-        }
-
-        /** Sending to a silent node would only put the session in doubt. */
-        private void begin(Runnable done, long since) {
-            if (!router.peers.isSilent(request.node())) {
-                SessionSnapshot snapshot = snapshots.snapshot(entry);
-                entry.migrationState(MigrationState.TRANSFERRED);
-                forwarding.recordTransfer(entry, request);
-                loop.afterCommit(() -> send(snapshot, done));
-            } else if (loop.now() - since < patience()) {
-                loop.schedule(RETRY_MILLIS, () -> begin(done, since));
-            } else {
-                queue.peerLost(request.node());
-                done.run();
-                abandon();
-            }
-        }
-
-        /** A node that asks without a registration may be about to renew it, as after a pause. */
-        private long patience() {
-            return router.peers.isLive(request.node())
-                    ? TIMEOUT_MILLIS
-                    : router.cluster.settings().takeoverWait();
-        }
-
-        @Override
-        public void abandon() {
-            close();
-            copies.retain(entry);
-        }
-
-        private void send(SessionSnapshot snapshot, Runnable done) {
-            forwarding.beatWhile(entry, () -> !closed);
-            sender.ask(
-                    request,
-                    snapshot,
-                    (items, last) -> new Frame.Session(request.id(), willDue, items, last),
-                    answer -> {
-                        if (answer.verdict() == Frame.Verdict.ACCEPTED) {
-                            done.run();
-                        } else {
-                            // Refusals of the queued transfers may follow at once.
-                            loop.schedule(RETRY_MILLIS, done);
-                        }
-                        end(answer);
-                    });
-        }
-
-        private void close() {
-            closed = true;
-            router.fetchRequests.close(request, willDue);
-            active.computeIfPresent(entry.clientId(), (_, count) -> count > 1 ? count - 1 : null);
-        }
-
-        private void end(Frame.Moved answer) {
-            close();
-            switch (answer.verdict()) {
-                case ACCEPTED -> forwarding.accepted(entry, request, answer.revision());
-                case NOT_OWNER -> forwarding.endAndForward(entry);
-                default -> copies.doubt(entry, false);
-            }
-        }
     }
 }

@@ -103,7 +103,7 @@ final class OwnedSessions implements ClusterSessions {
         String clientId = client.clientId();
         // Refused at once: a waiting client would delay the session's record, which others await.
         String obstacle = router.cluster.replicated().admissionObstacle();
-        if (obstacle != null) {
+        if (obstacle != null && router.owners.hasSnapshot()) {
             acquisitions.refuse(clientId, obstacle + ": connect again", callback);
             return;
         }
@@ -210,7 +210,7 @@ final class OwnedSessions implements ClusterSessions {
     }
 
     @Override
-    public void resumeForwarding(SessionEntry entry) {
+    public void resumeTransfer(SessionEntry entry) {
         recoveredTransfers.accept(entry);
     }
 }

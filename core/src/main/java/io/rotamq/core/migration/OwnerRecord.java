@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param replaced the previous record, if another acquisition wrote it; otherwise null
  * @param willPublisher the serial of the node that presumed the owner dead and published the will;
  *     otherwise 0
- * @param source the replicated node that has the session until the owner has stored it; otherwise
- *     null
+ * @param source the node that has the session until the owner has stored it; otherwise null
  * @param claimed due wills whose publish may not be committed. Every derived record is without
  *     them.
  * @param user whose session it is, as {@link SessionUser#of} says; null if an earlier release wrote

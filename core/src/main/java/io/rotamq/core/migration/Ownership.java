@@ -171,7 +171,14 @@ final class Ownership implements Registration {
 
     @Override
     public boolean isClaiming() {
-        return !steps.isEmpty() && steps.stream().anyMatch(step -> step.claim() != null);
+        return !steps.isEmpty()
+                && steps.stream().anyMatch(step -> step.claim() != null || beginsStoring(step));
+    }
+
+    /** Until that write, another node would take the session for a clean one, and not fetch it. */
+    private boolean beginsStoring(Step step) {
+        OwnerRecord record = step.record();
+        return record != null && record.isPersistent() && !written.isPersistent();
     }
 
     @Override
@@ -203,11 +210,7 @@ final class Ownership implements Registration {
         }
     }
 
-    boolean isPersistent() {
-        return written.isPersistent();
-    }
-
-    /** Whether the session still belongs to the replicated node that it is migrating from. */
+    /** Whether the session still belongs to the node that it is migrating from. */
     boolean isProvisional() {
         return written.source() != null;
     }

@@ -23,25 +23,29 @@ final class OwnershipReconciler {
     private final SessionLifecycle sessions;
     private final OwnedSessions owned;
     private final SupersededCopies copies;
+    private final InterruptedTransfers interrupted;
 
     OwnershipReconciler(
             MigrationRouter router,
             MigrationLoop loop,
             SessionLifecycle sessions,
             OwnedSessions owned,
-            SupersededCopies copies) {
+            SupersededCopies copies,
+            InterruptedTransfers interrupted) {
         this.router = router;
         this.loop = loop;
         this.sessions = sessions;
         this.owned = owned;
         this.copies = copies;
+        this.interrupted = interrupted;
     }
 
     /** After a snapshot of the registry; {@code wiped} if it has lost its records. */
     void reviewAll(boolean wiped) {
+        interrupted.begin(wiped);
         if (wiped) {
             owned.registryWiped();
-            sessions.all().stream().filter(router::isReplicated).forEach(this::interruptMigration);
+            sessions.all().stream().filter(router::isStored).forEach(this::interruptMigration);
         }
         sessions.all().forEach(entry -> review(entry.clientId()));
     }
@@ -86,9 +90,9 @@ final class OwnershipReconciler {
     }
 
     /** A new list of the clients whose sessions survive this process. */
-    List<String> replicatedClients() {
+    List<String> storedClients() {
         return sessions.all().stream()
-                .filter(router::isReplicated)
+                .filter(router::isStored)
                 .map(SessionEntry::clientId)
                 .collect(Collectors.toCollection(ArrayList::new));
     }
@@ -120,35 +124,29 @@ final class OwnershipReconciler {
         if (entry == null || owned.isAcquiring(clientId) || !owners.hasSnapshot()) {
             return;
         }
-        if (owned.acquisitions.inDoubt.contains(clientId) && !isRestored(clientId)) {
+        if (interrupted.isOpen(entry)
+                || (owned.acquisitions.inDoubt.contains(clientId) && !isRestored(clientId))) {
             return;
         }
         SessionOwners.Known owner = owners.owner(clientId);
-        if ((router.isReplicated(entry) && resolveMigration(entry, owner))
-                || entry.isSuperseded()) {
+        if ((router.isStored(entry) && resolveMigration(entry, owner)) || entry.isSuperseded()) {
             return;
         }
         Ownership ownership = owned.get(clientId);
         if (owner != null && !owner.node().equals(router.peers.self())) {
             copies.supersede(entry);
-        } else if (owner == null
-                && entry.migrationState() == MigrationState.OFFERED
-                && router.isStoredUnreplicated()) {
-            // No record says whether a successor has accepted it.
-            copies.doubt(entry, true);
         } else if (owner == null || ownership == null || ownership.isLost()) {
             owned.acquisitions.claim(
                     clientId,
                     entry.user(),
                     entry.session().expiryInterval(),
-                    present -> present == null || owners.isOwn(present),
-                    null);
+                    present -> present == null || owners.isOwn(present));
         } else if (owner.willPublished()) {
             owned.discardPublishedWill(entry);
         }
     }
 
-    /** Follows the registry's decision on a replicated migration; false if there was none. */
+    /** Follows the registry's decision on a migration; false if there was none. */
     private boolean resolveMigration(SessionEntry entry, SessionOwners.@Nullable Known owner) {
         String clientId = entry.clientId();
         String self = router.peers.self();
@@ -166,12 +164,11 @@ final class OwnershipReconciler {
                         clientId,
                         entry.user(),
                         entry.session().expiryInterval(),
-                        present -> present == null || router.owners.isOwn(present),
-                        null);
+                        present -> present == null || router.owners.isOwn(present));
             }
         } else if (entry.migrationState() != MigrationState.OFFERED) {
             return false;
-        } else if (owner != null && owner.node().equals(self) && router.peers.isReplicated(owner)) {
+        } else if (owner != null && owner.node().equals(self) && router.peers.isStored(owner)) {
             // The previous process's commit may yet reach the registry, so the copy must stay.
             owned.acquisitions.fetchOffline(clientId, present -> present.node().equals(self));
         } else {

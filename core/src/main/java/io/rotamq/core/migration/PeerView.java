@@ -115,8 +115,8 @@ final class PeerView {
         return cluster.ports().link().send(node, frame) == Link.Sent.QUEUED;
     }
 
-    /** Whether another node has the session in a replicated store. */
-    boolean isReplicated(SessionOwners.Known owner) {
+    /** Whether another node has the session in its store. */
+    boolean isStored(SessionOwners.Known owner) {
         return owner.persistent() && cluster.replicated().contains(owner.holder());
     }
 
@@ -134,6 +134,11 @@ final class PeerView {
                 || (process != null && process.incarnation() == move.incarnation());
     }
 
+    /** Why this node takes no client yet; null if it does. */
+    @Nullable String admissionObstacle() {
+        return cluster.replicated().admissionObstacle();
+    }
+
     /** Why a session with this owner cannot be claimed yet; null if it can. */
     @Nullable String claimBlocker(SessionOwners.@Nullable Known owner) {
         if (!cluster.replicated().isAnnounced()) {
@@ -142,11 +147,13 @@ final class PeerView {
         if (owner == null || !owner.persistent()) {
             return null;
         }
-        if (isMoving(owner) || (cluster.settings().replicated() && !hasApplied(owner.epoch()))) {
+        if (isMoving(owner) || !hasApplied(owner.epoch())) {
             return "the session is moving between nodes: connect again";
         }
-        return isReplicated(owner) && !isReachable(owner.holder())
-                ? "the session is being recovered from node " + owner.holder() + ": connect again"
+        return isStored(owner) && !isReachable(owner.holder())
+                ? "the session is on node "
+                        + owner.holder()
+                        + ", which cannot be reached: connect again"
                 : null;
     }
 }

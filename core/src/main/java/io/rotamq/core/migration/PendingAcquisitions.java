@@ -87,39 +87,33 @@ final class PendingAcquisitions {
     }
 
     /**
-     * Claims a session that is already here, stored or handed over, and that no client {@linkplain
-     * #has waits for}.
+     * Claims a session that is already here, and that no client {@linkplain #has waits for}.
      *
      * @param free tests whether the current record, or its absence, allows the claim
      */
-    void claim(
-            String clientId,
-            String user,
-            long expiry,
-            Predicate<@Nullable OwnerRecord> free,
-            @Nullable AcquireCallback callback) {
+    void claim(String clientId, String user, long expiry, Predicate<@Nullable OwnerRecord> free) {
         new Attempt(
                         clientId,
                         owners.record(expiry, null).withUser(user),
                         FetchMode.NOTHING,
                         free,
-                        callback)
+                        null)
                 .begin();
     }
 
-    /** Fetches an offline session from a replicated node, if its record is still {@code free}. */
+    /** Fetches an offline session from another node, if its record is still {@code free}. */
     void fetchOffline(String clientId, Predicate<OwnerRecord> free) {
         new Attempt(
                         clientId,
                         owners.record(0, null),
                         FetchMode.OFFLINE,
-                        present -> present != null && isReplicated(present) && free.test(present),
+                        present -> present != null && isStored(present) && free.test(present),
                         null)
                 .begin();
     }
 
-    private boolean isReplicated(OwnerRecord record) {
-        return peers.isReplicated(SessionOwners.of(record, 0));
+    private boolean isStored(OwnerRecord record) {
+        return peers.isStored(SessionOwners.of(record, 0));
     }
 
     /** Turns a client away without an attempt. */
@@ -201,7 +195,7 @@ final class PendingAcquisitions {
                                 wanted.with(present.expiry(), present.will())
                                         .withUser(present.user());
                     };
-            return mode != FetchMode.NOTHING && isReplicated(present)
+            return mode != FetchMode.NOTHING && isStored(present)
                     ? proposed.withSource(present.holder())
                     : proposed;
         }
@@ -227,6 +221,11 @@ final class PendingAcquisitions {
 
         @Override
         public @Nullable String blocker(SessionOwners.@Nullable Known present) {
+            // The client has come before the first snapshot, which has then shown the obstacle.
+            String obstacle = mode.hasClient() ? peers.admissionObstacle() : null;
+            if (obstacle != null) {
+                return obstacle + ": connect again";
+            }
             if (present == null && awaitsRecord()) {
                 return "the session's record is being restored: connect again";
             }
@@ -245,12 +244,12 @@ final class PendingAcquisitions {
                     : null;
         }
 
-        /** Whether a replicated session may exist although it has no record. */
+        /** Whether a stored session may exist although it has no record. */
         private boolean awaitsRecord() {
             SessionOwners.Known watched = owners.owner(clientId);
             return inDoubt.contains(clientId)
                     || (watched != null
-                            && (peers.isReplicated(watched) || owners.isReplicatedHere(watched)));
+                            && (peers.isStored(watched) || owners.isStoredHere(watched)));
         }
 
         @Override

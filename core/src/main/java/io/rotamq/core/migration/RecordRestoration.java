@@ -43,7 +43,8 @@ final class RecordRestoration {
                 shard.owned.acquisitions.inDoubt.containsAll(clients)
                         ? Level.IN_DOUBT
                         : Level.INCOMPLETE;
-        Level lowest = report(index, clients.isEmpty() ? Level.COMPLETE : level);
+        Level own = clients.isEmpty() ? Level.COMPLETE : level;
+        Level lowest = report(index, shard.interrupted.isIdle() ? own : Level.INCOMPLETE);
         if (index == 0 && otherRecords.getAsBoolean()) {
             completeness.mark(lowest);
         }

@@ -79,11 +79,6 @@ final class ReliableSender {
         transmission.send();
     }
 
-    /** Stops waiting for the answer. */
-    void cancel(Request request) {
-        end(request);
-    }
-
     /** Handles an answer, which may be for another shard. */
     void answered(String from, Frame.Moved answer) {
         Transmission transmission = end(new Request(from, answer.id()));

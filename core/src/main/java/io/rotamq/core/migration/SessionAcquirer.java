@@ -12,11 +12,10 @@ import io.rotamq.core.migration.request.Request;
 import io.rotamq.core.migration.snapshot.Deduplicator;
 import io.rotamq.mqtt.Will;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * session, then lets the waiting clients in. Owned by one shard.
  */
 final class SessionAcquirer {
-    private static final long POLL_MILLIS = 100;
 
     private final MigrationRouter router;
     private final MigrationLoop loop;
@@ -32,10 +30,8 @@ final class SessionAcquirer {
     private final OwnedSessions owned;
     private final SessionFetcher fetcher;
     private final InboundTransfers inbound;
-    private final OutboundTransfers outbound;
     private final OwnershipReconciler reconciler;
     private final SupersededCopies copies;
-    private final MessageForwarding forwarding;
     private final Map<String, List<Runnable>> deferred = new HashMap<>();
 
     /** Call once the other parts of the shard exist. */
@@ -46,10 +42,9 @@ final class SessionAcquirer {
         this.owned = shard.owned;
         this.fetcher = shard.fetcher;
         this.inbound = shard.inbound;
-        this.outbound = shard.outbound;
+
         this.reconciler = shard.reconciler;
         this.copies = shard.copies;
-        this.forwarding = shard.forwarding;
     }
 
     /** Runs another node's request after the next step of the client's acquisition. */
@@ -60,43 +55,13 @@ final class SessionAcquirer {
     void owned(String clientId, Ownership ownership, @Nullable OwnerRecord before, FetchMode mode) {
         owned.put(clientId, ownership);
         runDeferred(clientId);
-        SessionEntry local = sessions.find(clientId);
         if (before == null || router.owners.isOwn(before)) {
-            boolean missing = local == null || local.migrationState() == MigrationState.TRANSFERRED;
-            if (local == null || !missing) {
-                confirm(clientId, ownership, before, mode);
-            }
-            if (missing && mode == FetchMode.ALL && mayBeElsewhere(before)) {
-                search(clientId, ownership, router.peers.live().iterator());
-            } else if (local != null && missing && mode == FetchMode.ALL) {
-                search(clientId, ownership, Collections.emptyIterator());
-            } else if (local != null && missing) {
-                install(clientId, () -> {});
-            } else if (local == null && router.cluster.knownNodes().awaitsNode()) {
-                // An absent node may have an earlier session, whose messages must be deduplicated.
-                if (router.isStoredUnreplicated() && ownership.isPersistent()) {
-                    router.cluster
-                            .knownNodes()
-                            .awaited()
-                            .forEach(node -> inbound.skipped(clientId, new Request(node, 0)));
-                }
-                admit(clientId);
-            } else {
-                owned.acquisitions.complete(clientId);
-                finish(clientId);
-            }
+            confirm(clientId, ownership, before, mode);
+            owned.acquisitions.complete(clientId);
+            finish(clientId);
             ownership.wills().previousDecided();
-        } else if (mode == FetchMode.NOTHING && local != null && copies.isReclaiming(local)) {
-            ownership.wills().previousDecided();
-            copies.revive(local);
-            admit(clientId);
-        } else if (mode == FetchMode.NOTHING) {
-            ownership.wills().previousDecided();
-            install(clientId, () -> {});
-        } else if (ownership.isProvisional()) {
-            fetchReplicated(clientId, ownership, before, mode);
         } else {
-            fetch(clientId, ownership, before, mode == FetchMode.CLEAN);
+            fetch(clientId, ownership, before, mode);
         }
     }
 
@@ -104,46 +69,6 @@ final class SessionAcquirer {
         sessions.releaseOwnership(clientId);
         runDeferred(clientId);
         reconciler.reviewLater(clientId);
-    }
-
-    private void fetch(String clientId, Ownership ownership, OwnerRecord before, boolean clean) {
-        // A client that waits this long may try another node, which would publish its will.
-        Timer slow =
-                loop.schedule(
-                        2 * router.cluster.settings().takeoverWait(), ownership::withdrawWill);
-        fetcher.take(
-                clientId,
-                before,
-                ownership,
-                clean,
-                (request, snapshot) -> {
-                    slow.cancel();
-                    restoreWill(
-                            clientId,
-                            ownership,
-                            () -> fetched(clientId, ownership, before, clean, request, snapshot));
-                });
-    }
-
-    private void fetched(
-            String clientId,
-            Ownership ownership,
-            OwnerRecord before,
-            boolean clean,
-            Request request,
-            @Nullable SessionSnapshot snapshot) {
-        if (snapshot != null) {
-            install(clientId, () -> inbound.load(request, snapshot, false));
-        } else if (!clean && mayBeElsewhere(before) && !router.peers.isSilent(before.node())) {
-            search(clientId, ownership, router.peers.live().iterator());
-        } else {
-            if (before.isPersistent()
-                    && router.isStoredUnreplicated()
-                    && router.peers.isSilent(before.node())) {
-                inbound.skipped(clientId, new Request(before.node(), 0));
-            }
-            install(clientId, () -> {});
-        }
     }
 
     /** The CONNACK waits for a withdrawn will to be recorded again, lest a crash lose it. */
@@ -155,89 +80,83 @@ final class SessionAcquirer {
         }
     }
 
-    /** Whether an owner without the session may have crashed while it was fetching it. */
-    private boolean mayBeElsewhere(@Nullable OwnerRecord before) {
-        return before != null
-                && before.isPersistent()
-                && router.isStoredUnreplicated()
-                && router.peers.hasRestarted(before);
-    }
-
-    /** Looks for the copy that such an owner did not get, here and then on each of these nodes. */
-    private void search(String clientId, Ownership ownership, Iterator<String> nodes) {
-        SessionEntry local = sessions.find(clientId);
-        if (local != null && local.migrationState() == MigrationState.OFFERED) {
-            copies.doubt(local, true);
-        }
-        if (local == null ? outbound.isLeaving(clientId) : copies.isUndecided(local)) {
-            loop.schedule(POLL_MILLIS, () -> search(clientId, ownership, nodes));
-            return;
-        }
-        if (local != null
-                && local.equals(sessions.find(clientId))
-                && local.migrationState() == MigrationState.LOCAL
-                && forwarding.isRecorded(local)) {
-            copies.revive(local);
-            admit(clientId);
-            return;
-        }
-        while (nodes.hasNext()) {
-            String node = nodes.next();
-            if (!node.equals(router.peers.self())
-                    && router.cluster.transfers().keepsReceipts(node)) {
-                fetcher.search(
-                        clientId,
-                        node,
-                        ownership,
-                        (request, snapshot) -> {
-                            if (snapshot == null) {
-                                search(clientId, ownership, nodes);
-                            } else {
-                                install(clientId, () -> inbound.load(request, snapshot, false));
-                            }
-                        });
-                return;
-            }
-        }
-        install(clientId, () -> {});
-    }
-
-    /** The client gets its own session or a refusal, never an empty session in its place. */
-    private void fetchReplicated(
-            String clientId, Ownership ownership, OwnerRecord before, FetchMode mode) {
+    /** The client gets its stored session or a refusal, never an empty session in its place. */
+    private void fetch(String clientId, Ownership ownership, OwnerRecord before, FetchMode mode) {
+        // A client that waits this long may try another node, which would publish its will.
         Timer slow =
                 loop.schedule(
                         2 * router.cluster.settings().takeoverWait(),
                         mode.hasClient() ? ownership::withdrawWill : () -> {});
-        fetcher.takeReplicated(
+        Consumer<String> rollBack =
+                reason -> {
+                    slow.cancel();
+                    ownership.rollBack(before.expiry(), !mode.hasClient());
+                    fail(clientId, reason + ": connect again");
+                };
+        fetcher.take(
                 clientId,
                 before,
                 ownership,
                 mode,
                 (request, snapshot) -> {
                     slow.cancel();
-                    fenceStale(clientId);
-                    Runnable committed = () -> committed(clientId, ownership, before);
-                    Runnable commit =
-                            () ->
-                                    restoreWill(
-                                            clientId, ownership, () -> ownership.commit(committed));
-                    if (snapshot == null) {
-                        loop.afterCommit(commit);
+                    if (ownership.isProvisional()) {
+                        store(
+                                clientId,
+                                request,
+                                snapshot,
+                                () -> commit(clientId, ownership, before),
+                                () -> rollBack.accept("this node cannot store the session"));
                     } else {
-                        inbound.reply(request, Frame.Verdict.ACCEPTED, 0);
-                        inbound.loadFrozen(request.node(), snapshot, commit);
+                        beginAnew(clientId, ownership, request, snapshot);
                     }
                 },
+                () ->
+                        rollBack.accept(
+                                "node "
+                                        + before.holder()
+                                        + " has the session and does not answer"));
+    }
+
+    /** The record named no stored session, or one on a node that was removed. */
+    private void beginAnew(
+            String clientId,
+            Ownership ownership,
+            Request request,
+            @Nullable SessionSnapshot snapshot) {
+        if (snapshot != null) {
+            inbound.reply(request, Frame.Verdict.NOT_OWNER);
+        }
+        restoreWill(
+                clientId,
+                ownership,
                 () -> {
-                    slow.cancel();
-                    ownership.rollBack(before.expiry(), !mode.hasClient());
-                    fail(
-                            clientId,
-                            "node "
-                                    + before.holder()
-                                    + " has the session and does not answer: connect again");
+                    fenceStale(clientId);
+                    admit(clientId);
                 });
+    }
+
+    /** Replaces any local copy with a frozen one of the previous owner's state. */
+    private void store(
+            String clientId,
+            Request request,
+            @Nullable SessionSnapshot snapshot,
+            Runnable stored,
+            Runnable failed) {
+        fenceStale(clientId);
+        if (snapshot == null) {
+            loop.afterCommit(stored);
+        } else {
+            inbound.reply(request, Frame.Verdict.ACCEPTED);
+            inbound.loadFrozen(request.node(), snapshot, stored, failed);
+        }
+    }
+
+    private void commit(String clientId, Ownership ownership, OwnerRecord before) {
+        restoreWill(
+                clientId,
+                ownership,
+                () -> ownership.commit(() -> committed(clientId, ownership, before)));
     }
 
     private void committed(String clientId, Ownership ownership, OwnerRecord before) {
@@ -280,7 +199,7 @@ final class SessionAcquirer {
                 publishForgotten(ownership, before, recorded, mode);
             }
         } else if (before == null
-                && !(router.isReplicated(entry) && (mode == FetchMode.NOTHING || wiped))
+                && !(router.isStored(entry) && (mode == FetchMode.NOTHING || wiped))
                 && (entry.isSuperseded() || entry.migrationState() != MigrationState.LOCAL)) {
             copies.fence(entry);
         } else {
@@ -325,10 +244,8 @@ final class SessionAcquirer {
     }
 
     private void resume(SessionEntry entry, Ownership ownership) {
-        boolean rolledBack = router.isReplicated(entry) && entry.isSuperseded();
-        if (entry.isSuperseded() && forwarding.isRecorded(entry)) {
-            entry.session().transfer().unfreeze();
-        }
+        boolean rolledBack = router.isStored(entry) && entry.isSuperseded();
+
         entry.registration(ownership);
         entry.superseded(false);
         Runnable claim = entry.takeDeferredWillClaim();
@@ -337,19 +254,12 @@ final class SessionAcquirer {
         }
         if (entry.migrationState() == MigrationState.OFFERED) {
             unfreeze(entry);
-            forwarding.finish(forwarding.transfers(entry));
+
             sessions.resumeOffline(entry, entry.session().disconnectRestored());
         }
         if (rolledBack && !entry.session().hasEnded()) {
             entry.session().abandon();
         }
-    }
-
-    /** Replaces any local copy with the previous owner's state. */
-    private void install(String clientId, Runnable load) {
-        fenceStale(clientId);
-        load.run();
-        admit(clientId);
     }
 
     private void fenceStale(String clientId) {

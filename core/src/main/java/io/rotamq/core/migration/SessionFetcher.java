@@ -15,14 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches newly owned sessions from their previous owners, and decides on the wills in their
- * records. Giving up loses the session, so it waits for a slow node, but not for a silent or
- * unreachable one. Owned by the shard of the connecting client.
+ * records. It waits for a slow node, but not for a silent or unreachable one. Owned by the shard of
+ * the connecting client.
  */
 final class SessionFetcher {
-    /** Sent in place of a will's fingerprint, which is always odd: see {@link #search}. */
-    static final long SEARCH = 4;
 
-    /** Likewise: a node that presumed the owner dead has taken the will from the record. */
+    /**
+     * Sent in place of a will's fingerprint, which is always odd: a node that presumed the owner
+     * dead has taken the will from the record.
+     */
     static final long WILL_PUBLISHED = 6;
 
     /** The delay between attempts to send the request. */
@@ -74,22 +75,12 @@ final class SessionFetcher {
     }
 
     /**
-     * Requests a session from the node named in its previous record.
+     * Requests a session from the node that its previous record names.
      *
-     * @param clean whether that node should discard the session
+     * @param failed runs instead of {@code found} if that node has a stored session, and does not
+     *     answer
      */
     void take(
-            String clientId, OwnerRecord before, Ownership ownership, boolean clean, Found found) {
-        Frame.Take takeFrame =
-                new Frame.Take(
-                        loop.request(), clientId, ownership.epoch(), clean, recordedWill(before));
-        start(new Fetch(before, ownership, takeFrame, found, null));
-    }
-
-    /**
-     * Asks a replicated node; {@code failed} runs instead of {@code found} if it does not answer.
-     */
-    void takeReplicated(
             String clientId,
             OwnerRecord before,
             Ownership ownership,
@@ -103,26 +94,16 @@ final class SessionFetcher {
                         clientId,
                         ownership.epoch(),
                         mode == FetchMode.CLEAN,
-                        offline ? ReplicatedTransfers.KEEP_WILL : recordedWill(before));
-        start(
+                        offline ? OutboundTransfers.KEEP_WILL : recordedWill(before));
+        Fetch fetch =
                 new Fetch(
                         offline ? before.with(before.expiry(), null) : before,
                         ownership,
                         takeFrame,
                         found,
-                        failed));
-    }
-
-    /** Asks a node for a copy that the recorded owner had not committed when it crashed. */
-    void search(String clientId, String node, Ownership ownership, Found found) {
-        OwnerRecord holder = new OwnerRecord(node, 0, 0, 1, null);
-        start(
-                new Fetch(
-                        holder,
-                        ownership,
-                        new Frame.Take(loop.request(), clientId, ownership.epoch(), false, SEARCH),
-                        found,
-                        null));
+                        ownership.isProvisional() ? failed : null);
+        open.put(fetch.request, fetch);
+        fetch.look();
     }
 
     private static long recordedWill(OwnerRecord before) {
@@ -132,15 +113,6 @@ final class SessionFetcher {
     /** Whether a request says which will the owner had last recorded, if any. */
     static boolean showsRecordedWill(Frame.Take take) {
         return take.will() == 0 || (take.will() & 1) == 1;
-    }
-
-    boolean isOpen(Request request) {
-        return open.containsKey(request);
-    }
-
-    private void start(Fetch fetch) {
-        open.put(fetch.request, fetch);
-        fetch.look();
     }
 
     /** Handles a chunk of a requested session. */
@@ -161,7 +133,7 @@ final class SessionFetcher {
     /**
      * Gives up the requests to a node that has lost its registration. A watch that lags may report
      * a loss from before the claim, and the node may be back since. Such a request goes on, unless
-     * it is for a replicated session, whose client only has to connect again.
+     * it is for a stored session, whose client only has to connect again.
      *
      * @param revision the latest that is known to precede the loss
      */
@@ -178,7 +150,10 @@ final class SessionFetcher {
         private final Ownership ownership;
         private final Frame.Take takeFrame;
         private final Found found;
+
+        /** Null unless the node has a stored session. */
         private final @Nullable Runnable failed;
+
         private final long process;
         private final Request request;
         private final long begun = loop.now();
@@ -240,15 +215,10 @@ final class SessionFetcher {
             if (now - looked > POLL_MILLIS + timeout / 2) {
                 // This node was paused, not the peer.
                 alive = now;
-            } else if (isWanted() && (promised || others.isReachable(node))) {
+            } else if (failed != null && (promised || others.isReachable(node))) {
                 alive = now - Math.min(now - alive, others.silence(node));
             }
             looked = now;
-        }
-
-        /** Whether giving up would lose anything. */
-        private boolean isWanted() {
-            return failed != null || (!takeFrame.discard() && before.expiry() > 0);
         }
 
         private void ask(long now) {
@@ -286,7 +256,7 @@ final class SessionFetcher {
             }
             promised = true;
             answered = loop.now();
-            if (isWanted() || !chunk.items().isEmpty()) {
+            if (failed != null || !chunk.items().isEmpty()) {
                 alive = answered;
             }
             items.addAll(chunk.items());
@@ -303,10 +273,7 @@ final class SessionFetcher {
             found.found(request, snapshot);
         }
 
-        /**
-         * The node does not answer. Unless it is replicated, the client continues without its
-         * session.
-         */
+        /** The node does not answer. The client goes on only if it has no stored session there. */
         void giveUp() {
             replies.refuse(request, sender);
             end(before.isWillDue(takeFrame.discard()));

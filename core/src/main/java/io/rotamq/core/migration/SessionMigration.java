@@ -1,7 +1,7 @@
 package io.rotamq.core.migration;
 
-import io.rotamq.core.adoption.Signal;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
+import io.rotamq.core.lifecycle.ClusterSessions.Registration;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Composes session migration for one shard. Owned by the shard.
  *
  * <p>The registry decides which node owns a session; the revision of the owner record is the epoch.
- * A CONNECT waits until its node is the owner and, if the previous owner is reachable, has fetched
- * the session. A copy from before another node's ownership is never resumed.
+ * A CONNECT waits until its node is the owner and has fetched the session. A copy from before
+ * another node's ownership is never resumed.
  */
 public final class SessionMigration {
     private static final long RETRY_MILLIS = 100;
@@ -26,15 +26,14 @@ public final class SessionMigration {
     final SessionFetcher fetcher;
     final InboundTransfers inbound;
     final OutboundTransfers outbound;
-    final ShutdownHandover handover;
     final OwnershipReconciler reconciler;
     final SupersededCopies copies;
     final MessageForwarding forwarding;
+    final InterruptedTransfers interrupted;
     private final MigrationRouter router;
     private final SessionLifecycle sessions;
     private final ReliableSender sender;
     private final SessionAcquirer acquirer;
-    private final ReplicatedTransfers replicated;
 
     SessionMigration(
             MigrationRouter router, MigrationLoop loop, MigrationRouter.Participant shard) {
@@ -44,7 +43,7 @@ public final class SessionMigration {
         this.sessions = shard.sessions();
         this.sender = new ReliableSender(loop, router.peers);
 
-        this.replicated = new ReplicatedTransfers(router, loop, sessions, snapshots, sender);
+        this.outbound = new OutboundTransfers(router, loop, sessions, snapshots, sender);
         this.owned =
                 new OwnedSessions(
                         router,
@@ -61,50 +60,56 @@ public final class SessionMigration {
         this.forwarding =
                 new MessageForwarding(
                         router, loop, sessions, snapshots, sender, shard.clusterShard());
-        this.copies = new SupersededCopies(router, loop, sessions, owned, sender, forwarding);
-        this.handover =
-                new ShutdownHandover(
-                        router.cluster, loop, shard, sender, forwarding, owned, copies);
-        this.outbound =
-                new OutboundTransfers(router, loop, shard, sender, forwarding, handover, copies);
+        this.copies = new SupersededCopies(router, loop, sessions, owned, forwarding);
+        this.interrupted = new InterruptedTransfers(router, loop, sessions, sender, forwarding);
+
         this.inbound = new InboundTransfers(router, loop, sessions, snapshots, sender, owned);
-        this.reconciler = new OwnershipReconciler(router, loop, sessions, owned, copies);
+        this.reconciler =
+                new OwnershipReconciler(router, loop, sessions, owned, copies, interrupted);
         this.acquirer = new SessionAcquirer(router, sessions, this);
         sessions.joinCluster(owned);
     }
 
-    /** An earlier process had sent this copy to another node. */
+    /** An earlier process had frozen this copy, or sent it to another node. */
     private void resumeTransfer(SessionEntry entry) {
-        if (forwarding.isRecorded(entry)) {
-            copies.doubt(entry, true);
-        } else {
-            forwarding.resume(entry, null);
-        }
-    }
-
-    /**
-     * A node asks what became of a transfer. While a request for it is open, nothing is decided.
-     */
-    void answerQuery(String from, Signal query) {
-        if (!fetcher.isOpen(new Request(from, query.number()))) {
-            inbound.answerQuery(from, query);
+        if (!interrupted.resolve(entry) && entry.migrationState() == MigrationState.TRANSFERRED) {
+            forwarding.resume(entry);
         }
     }
 
     /** Another node has become a session's owner and asks for its state. */
     void take(String from, Frame.Take take) {
+        SessionEntry entry = sessions.find(take.clientId());
+        if (entry != null
+                && entry.registration() instanceof Ownership ownership
+                && ownership.epoch() < take.epoch()
+                && isAheadOfWatch(take)) {
+            // Only the request tells which will the record had. It is gone if the move fails
+            // meanwhile.
+            sessions.takeOver(entry);
+            ownership.superseded(take);
+        }
+        answer(from, take);
+    }
+
+    private boolean isAheadOfWatch(Frame.Take take) {
+        SessionOwners.Known owner = router.owners.owner(take.clientId());
+        return owner == null
+                ? !router.peers.hasApplied(take.epoch())
+                : owner.epoch() < take.epoch();
+    }
+
+    private void answer(String from, Frame.Take take) {
         String clientId = take.clientId();
         Ownership ownership = owned.get(clientId);
         boolean newer = ownership != null && ownership.epoch() > take.epoch();
         if (owned.isAcquiring(clientId) && !newer && !owned.acquisitions.isWaiting(clientId)) {
-            acquirer.defer(clientId, () -> take(from, take));
+            acquirer.defer(clientId, () -> answer(from, take));
             return;
         }
         SessionEntry entry = sessions.find(clientId);
-        if (outbound.takeInDoubt(entry, from, take, () -> take(from, take))) {
-            return;
-        }
-        if (entry != null && router.isReplicated(entry) && takeReplicated(entry, from, take)) {
+
+        if (entry != null && router.isStored(entry) && takeStored(entry, from, take)) {
             return;
         }
         if (newer && (entry == null || Objects.equals(entry.registration(), ownership))) {
@@ -115,20 +120,33 @@ public final class SessionMigration {
             owned.remove(clientId);
         }
         // With a newer epoch here, the requester owned it in between: this node fetches it back.
-        outbound.take(from, take);
+        end(entry, from, take);
     }
 
-    /** False if the requester did not know the session to be replicated, and owns it outright. */
-    private boolean takeReplicated(SessionEntry entry, String from, Frame.Take take) {
+    /** The requester begins another session, so the local one ends, if there is any. */
+    private void end(@Nullable SessionEntry entry, String from, Frame.Take take) {
+        if (entry != null && take.discard()) {
+            sessions.discard(entry);
+        } else if (entry != null) {
+            copies.fence(entry);
+        }
+        if (entry != null && entry.registration() instanceof Ownership ownership) {
+            ownership.superseded(take);
+        }
+        outbound.deny(from, take);
+    }
+
+    /** False if the requester did not know the session to be stored, and owns it outright. */
+    private boolean takeStored(SessionEntry entry, String from, Frame.Take take) {
         SessionOwners.Known owner = router.owners.owner(take.clientId());
-        if (owner == null ? !router.peers.hasApplied(take.epoch()) : owner.epoch() < take.epoch()) {
+        if (isAheadOfWatch(take)) {
             awaitWatch(from, take);
-        } else if (replicated.isCurrent(from, take)) {
+        } else if (outbound.isCurrent(from, take)) {
             owned.remove(take.clientId());
             if (take.discard()) {
-                outbound.take(from, take);
+                end(entry, from, take);
             } else {
-                replicated.send(entry, from, take);
+                outbound.send(entry, from, take);
                 reconciler.reviewLater(take.clientId());
             }
         } else if (entry.migrationState() != MigrationState.LOCAL
@@ -152,7 +170,7 @@ public final class SessionMigration {
                         return;
                     }
                     if (wipes == router.owners.wipes()) {
-                        take(from, take);
+                        answer(from, take);
                     } else {
                         router.fetchRequests.abandon(new Request(from, take.id()));
                     }
@@ -174,32 +192,33 @@ public final class SessionMigration {
      */
     public boolean handOver() {
         inbound.close();
-        if (router.cluster.settings().replicated() && !router.cluster.membership().isLast()) {
-            return replicated.handOver(this::isReady)
-                    && isIdle()
-                    && (loop.index() > 0 || router.orphans.isIdle());
+        if (router.cluster.membership().isLast()) {
+            return isIdle();
         }
-        return (router.cluster.membership().isLast() || handover.proceed()) && isIdle();
+        return outbound.handOver(this::isReady)
+                && isIdle()
+                && (loop.index() > 0 || router.orphans.isIdle());
     }
 
+    /**
+     * The registry must have the current will, and the end of an earlier session must not release
+     * the record that the successor claims.
+     */
     private boolean isReady(SessionEntry entry) {
-        return handover.isReady(entry)
-                || (router.needsNoClaim(entry) && !owned.isAcquiring(entry.clientId()));
+        String clientId = entry.clientId();
+        Registration registration = entry.registration();
+        boolean recorded =
+                registration != null
+                        && registration.isSettled()
+                        && owned.owns(clientId)
+                        && entry.client() == null
+                        && !sessions.isEnding(clientId);
+        return recorded || (router.needsNoClaim(entry) && !owned.isAcquiring(clientId));
     }
 
-    /** Whether no acquisition, transfer or registry write is in progress. */
+    /** Whether no acquisition, forwarding or registry write is in progress. */
     public boolean isIdle() {
-        return owned.acquisitions.isEmpty()
-                && handover.isIdle()
-                && outbound.isIdle()
-                && forwarding.isIdle()
-                && copies.isIdle()
-                && router.owners.isSettled();
-    }
-
-    /** The number of forwarded messages that are unacknowledged, and only in memory. */
-    public int forwardedInFlight() {
-        return forwarding.inFlight();
+        return owned.acquisitions.isEmpty() && forwarding.isIdle() && router.owners.isSettled();
     }
 
     void ownerChanged(String clientId) {

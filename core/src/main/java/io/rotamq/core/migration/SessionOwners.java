@@ -46,10 +46,8 @@ final class SessionOwners implements OwnerListener {
     private final List<Runnable> early = new ArrayList<>();
 
     private final AtomicInteger wipes = new AtomicInteger();
-    private final boolean replicated;
 
-    SessionOwners(String self, long incarnation, Registry registry, boolean replicated) {
-        this.replicated = replicated;
+    SessionOwners(String self, long incarnation, Registry registry) {
         this.self = self;
         this.incarnation = incarnation;
         this.registry = registry;
@@ -62,7 +60,7 @@ final class SessionOwners implements OwnerListener {
      * @param epoch revision of the record
      * @param willPublished whether the node was presumed dead and the will published
      * @param rolledBack whether another node wrote it, after a failed migration
-     * @param move null unless the session is being fetched from a replicated node
+     * @param move null unless the session is being fetched from the node that has stored it
      */
     record Known(
             String node,
@@ -160,10 +158,9 @@ final class SessionOwners implements OwnerListener {
         }
     }
 
-    /** Whether the watch still shows a record of a session in this node's replicated store. */
-    boolean isReplicatedHere(Known owner) {
-        return replicated
-                && owner.persistent()
+    /** Whether the watch still shows a record of a session in this node's store. */
+    boolean isStoredHere(Known owner) {
+        return owner.persistent()
                 && owner.epoch() != Registry.ABSENT
                 && owner.holder().equals(self);
     }
@@ -343,8 +340,8 @@ final class SessionOwners implements OwnerListener {
     public void snapshot(List<Entry> owners, long revision, boolean wiped) {
         if (wiped) {
             wipes.incrementAndGet();
-            // Replicated sessions still exist, and must not be replaced before their nodes say so.
-            known.values().removeIf(owner -> !replicated || !owner.persistent());
+            // Stored sessions still exist, and must not be replaced before their nodes say so.
+            known.values().removeIf(owner -> !owner.persistent());
             known.replaceAll((_, owner) -> unrestored(owner.holder()));
         }
         Set<String> present =
@@ -422,17 +419,5 @@ final class SessionOwners implements OwnerListener {
     public @Nullable String ownerNode(String clientId) {
         Known owner = known.get(clientId);
         return owner == null ? null : owner.holder();
-    }
-
-    @Override
-    public long ownerProcess(String clientId) {
-        Known owner = known.get(clientId);
-        return owner == null || !owner.persistent() ? 0 : owner.incarnation();
-    }
-
-    @Override
-    public boolean ownsSessions(String node) {
-        return known.values().stream()
-                .anyMatch(each -> each.persistent() && each.holder().equals(node));
     }
 }

@@ -41,19 +41,6 @@ public final class SessionSnapshots {
                 .snapshot(clock, entry.pendingWill(), highWaterMarks.get());
     }
 
-    SessionEntry load(SessionSnapshot snapshot, String from) {
-        SessionEntry entry = sessions.adopt(snapshot.session());
-        entry.session()
-                .transfer()
-                .importSnapshot(snapshot, from, clock, arrivals, MigrationState.LOCAL);
-        return entry;
-    }
-
-    /** See {@link SessionTransfer#takeQueued}. */
-    SessionSnapshot drainQueued(SessionEntry entry) {
-        return entry.session().transfer().takeQueued(clock);
-    }
-
     /** Whether a client has just got an empty session, and is about to subscribe again. */
     boolean isSubscribing(SessionEntry entry) {
         return entry.client() != null
@@ -86,9 +73,7 @@ public final class SessionSnapshots {
     /** Loads a copy that stays frozen until the registry decides on it. */
     SessionEntry loadFrozen(SessionSnapshot snapshot, String from) {
         SessionEntry entry = sessions.adopt(snapshot.session());
-        entry.session()
-                .transfer()
-                .importSnapshot(snapshot, from, clock, arrivals, MigrationState.OFFERED);
+        entry.session().transfer().importSnapshot(snapshot, from, clock, arrivals);
         entry.session().transfer().markSnapshotSent();
         entry.snapshots(SessionEntry.Snapshots.UNKNOWN);
         return entry;

@@ -24,20 +24,11 @@ final class TransferReplies {
         open.add(request);
     }
 
-    synchronized boolean isOpen(Request request) {
-        return open.contains(request);
-    }
-
     synchronized void give(String to, Frame.Moved verdict, ReliableSender sender) {
         Request request = new Request(to, verdict.id());
         open.remove(request);
         given.put(request, verdict);
         sender.sendOnce(to, verdict);
-    }
-
-    /** Sets the reply to chunks that are still on their way. */
-    synchronized void remember(Request request, Frame.Verdict verdict) {
-        given.put(request, new Frame.Moved(request.id(), verdict, 0));
     }
 
     /** Refuses a transfer of which nothing has been accepted. */

@@ -58,8 +58,7 @@ public final class PageForwarding {
         RETRY,
         /** The owner has a later session of the client. */
         REFUSED,
-        /** The session has no owner, but a node may yet restore its record. */
-        UNKNOWN,
+
         /** The session exists nowhere. */
         GONE
     }
@@ -81,11 +80,6 @@ public final class PageForwarding {
 
     public boolean isIdle() {
         return active == 0;
-    }
-
-    /** Whether pages of a stale copy of the client's session are left. */
-    public boolean hasStale(String clientId) {
-        return stale.containsKey(clientId);
     }
 
     /** Sends a segment that belongs to no local session. */
@@ -132,7 +126,7 @@ public final class PageForwarding {
         private long goneSince = Long.MAX_VALUE;
 
         /** Whether the owner has a segment that awaits these pages, or else has no use for them. */
-        private boolean announced;
+        private final boolean announced;
 
         Forwarder(SegmentRecord initial) {
             this.initial = initial;
@@ -261,8 +255,7 @@ public final class PageForwarding {
 
             goneSince = outcome == Outcome.GONE ? Math.min(goneSince, now) : Long.MAX_VALUE;
             boolean gone = outcome == Outcome.GONE && now - goneSince >= GONE_MILLIS;
-            // Its client may get an empty session before the owner is back, and still wants these.
-            announced &= outcome != Outcome.UNKNOWN;
+
             if (gone
                     || outcome == Outcome.REFUSED
                     || (outcome == Outcome.ACCEPTED && page.isEmpty())) {
@@ -271,10 +264,7 @@ public final class PageForwarding {
                 queue().remove(queue().last(), page);
             }
             queue().schedule();
-            end(
-                    outcome == Outcome.GONE || outcome == Outcome.UNKNOWN
-                            ? Stage.BACKING_OFF
-                            : Stage.IDLE);
+            end(outcome == Outcome.GONE ? Stage.BACKING_OFF : Stage.IDLE);
         }
 
         private void end(Stage next) {

@@ -47,14 +47,9 @@ public enum Counter {
     CLUSTER_UNCERTAIN(
             "cluster_uncertain",
             "Messages that another node may or may not have received: QoS 1 may be duplicated"),
-    CLUSTER_LANES_UNHEARD(
-            "cluster_lanes_unheard",
-            "Times that a key_shared group resumed before all nodes had reported their locked"
-                    + " keys"),
     CLUSTER_MOVES_UNHEARD(
             "cluster_moves_unheard",
-            "Moves of sessions that stopped waiting for a node, whose messages may be late or"
-                    + " lost"),
+            "Moves of sessions that stopped waiting for a node, whose messages may be late"),
     CLUSTER_WILLS_UNCERTAIN(
             "cluster_wills_uncertain",
             "Wills left unpublished because another node may have published them"),

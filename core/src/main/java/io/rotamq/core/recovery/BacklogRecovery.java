@@ -1,6 +1,5 @@
 package io.rotamq.core.recovery;
 
-import io.rotamq.core.adoption.InDoubtDeliveries;
 import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ReplicatedNodes;
@@ -163,24 +162,9 @@ public final class BacklogRecovery {
             nodes.inDoubt()
                     .resolve(
                             key,
-                            new InDoubtDeliveries.Outcome() {
-                                @Override
-                                public void resolved(boolean accepted) {
-                                    loop.execute(() -> settle(key, entry.message(), ref, accepted));
-                                }
-
-                                @Override
-                                public void unknown() {
+                            accepted ->
                                     loop.execute(
-                                            () ->
-                                                    loop.meter()
-                                                            .drop(
-                                                                    DropReason.UNCERTAIN,
-                                                                    LogSubject.of(
-                                                                            "group", key.group())));
-                                    resolved(true);
-                                }
-                            });
+                                            () -> settle(key, entry.message(), ref, accepted)));
         }
     }
 
@@ -221,17 +205,8 @@ public final class BacklogRecovery {
         Set<String> groups = new HashSet<>(posted);
         orphans.forEach(orphan -> groups.add(orphan.group().toString()));
         paged.keySet().forEach(group -> groups.add(group.toString()));
-        inDoubt.stream().filter(this::isAnsweredSoon).forEach(key -> groups.add(key.group()));
+        inDoubt.forEach(key -> groups.add(key.group()));
         return groups;
-    }
-
-    /** A node without replicas may never return, so its group does not wait for it. */
-    private boolean isAnsweredSoon(ForwardKey key) {
-        return cluster != null
-                && (cluster.settings().replicated()
-                        || !cluster.isViewComplete()
-                        || cluster.membership().isReachable(key.node())
-                        || cluster.membership().isExpected(key.node()));
     }
 
     private void reportRecovering() {
@@ -282,19 +257,11 @@ public final class BacklogRecovery {
         placeholders.add(routes.admitPlaceholder(filter, true));
     }
 
-    /**
-     * @param allKnown whether no further member is expected, so that a backlog is no reason to wait
-     */
-    private boolean removeIfUnneeded(Member placeholder, boolean allKnown) {
+    private void remove(Member placeholder) {
         Group group = placeholder.group();
-        // A backlog's pages count as pending only once its task has run.
-        if (!allKnown && (group.pending() > 0 || posted.contains(group.toString()))) {
-            return false;
-        }
         if (routes.leave(placeholder)) {
             mailboxes.post(group, owner -> owner.end(group));
         }
-        return true;
     }
 
     private void drain(boolean starting) {
@@ -394,15 +361,14 @@ public final class BacklogRecovery {
                 || !cluster.membership().isComplete()) {
             return;
         }
-        if (deadline == Long.MAX_VALUE || cluster.knownNodes().awaitsNode()) {
+        if (deadline == Long.MAX_VALUE) {
             deadline = now + cluster.settings().peerWait();
         }
         orphans.removeIf(this::addIfGroupExists);
         loop.storage().flush();
         drain(false);
-        // Only replicated nodes know when the others have restored their members.
-        boolean allKnown = now >= deadline || cluster.replicated().completeness().isEnabled();
-        placeholders.removeIf(placeholder -> removeIfUnneeded(placeholder, allKnown));
+        placeholders.forEach(this::remove);
+        placeholders.clear();
         if (now >= deadline) {
             orphans.forEach(this::drop);
             orphans.clear();

@@ -115,11 +115,8 @@ public final class Recovery {
                 (key, value) -> {
                     cluster.replicated().restoreReceipt(key, value, sessions.uncommitted, repairs);
                     sessions.waiting(key, value);
-                    sessions.transfer(key, value);
-                    cluster.transfers().restore(key, value, id -> sessions.find(id) != null);
-                    if (!cluster.settings().replicated()) {
-                        cluster.knownNodes().restore(key);
-                    }
+                    sessions.transfer(key, value, cluster.transfers());
+                    cluster.knownNodes().restore(key);
                 });
     }
 

@@ -1,6 +1,6 @@
 package io.rotamq.core.recovery;
 
-import io.rotamq.core.cluster.Cluster;
+import io.rotamq.core.cluster.transfer.TransferRecords;
 import io.rotamq.core.durable.BacklogRecord;
 import io.rotamq.core.durable.DeliveryRecord;
 import io.rotamq.core.durable.InboundRecord;
@@ -86,11 +86,6 @@ final class SessionRecovery {
         }
     }
 
-    private boolean isReplicated() {
-        Cluster cluster = backlogs.cluster();
-        return cluster != null && cluster.settings().replicated();
-    }
-
     private Recovery.Target shardOf(String clientId) {
         return shards.get(Math.floorMod(clientId.hashCode(), shards.size()));
     }
@@ -99,12 +94,21 @@ final class SessionRecovery {
         return Objects.requireNonNull(shardOf(clientId).loop().storage().messageStore()).pager();
     }
 
-    /** A snapshot may have had deliveries that are gone from the store; their numbers stay used. */
-    void transfer(byte[] key, byte[] value) {
+    /** Keeps the records of release 1.2 that are needed to complete a transfer. */
+    void transfer(byte[] key, byte[] value, TransferRecords transfers) {
         TransferRecord record = TransferRecord.read(key, value);
-        SessionEntry entry = record == null ? null : entries.get(record.session());
-        if (record != null && entry != null) {
+        if (record == null) {
+            return;
+        }
+        SessionEntry entry = entries.get(record.session());
+        if (entry != null && entry.migrationState() != MigrationState.LOCAL) {
+            // The snapshot may have had deliveries that are gone from the store.
             entry.session().transfer().skipSequences(record.lastSequence());
+            transfers.restore(record);
+        } else if (record.isReceipt()) {
+            transfers.restore(record);
+        } else {
+            record.delete(repairs);
         }
     }
 
@@ -210,12 +214,8 @@ final class SessionRecovery {
             shard.loop().execute(() -> shard.sessions().wills().publishDetached(will));
         }
         for (SessionEntry entry : entries.values()) {
-            if (entry.migrationState() == MigrationState.TRANSFERRED
-                    || (entry.migrationState() == MigrationState.OFFERED && isReplicated())) {
+            if (entry.migrationState() != MigrationState.LOCAL) {
                 resumeMigration(entry);
-            } else if (entry.migrationState() == MigrationState.OFFERED) {
-                // Suspended until the registry says whether another node accepted it.
-                entry.session().transfer().markSnapshotSent();
             } else {
                 Recovery.Target shard = shardOf(entry.clientId());
                 Runnable redispatch = entry.session().disconnectRestored();
@@ -228,13 +228,11 @@ final class SessionRecovery {
         entry.session().transfer().markSnapshotSent();
         entry.session().transfer().freeze();
         entry.snapshots(SessionEntry.Snapshots.UNKNOWN);
-        if (entry.migrationState() == MigrationState.TRANSFERRED) {
-            Recovery.Target shard = shardOf(entry.clientId());
-            shard.loop()
-                    .execute(
-                            () ->
-                                    Objects.requireNonNull(shard.sessions().cluster())
-                                            .resumeForwarding(entry));
-        }
+        Recovery.Target shard = shardOf(entry.clientId());
+        shard.loop()
+                .execute(
+                        () ->
+                                Objects.requireNonNull(shard.sessions().cluster())
+                                        .resumeTransfer(entry));
     }
 }

@@ -34,12 +34,6 @@ public final class RegistryAnnouncer implements Announcer {
     /** The value of a route with subscribers that outlive their node. */
     public static final String PERSISTENT_ROUTE = "persistent=1";
 
-    /** The same on a node without replicas, whose subscribers are away for as long as it is. */
-    public static final String STORED_ROUTE = "stored=1";
-
-    /** Set in a store's record by releases that write a {@link RegistryKey.OfMarker}. */
-    public static final String WRITES_MARKER = "marker";
-
     private static final long RETRY_MILLIS = 1_000;
 
     private final String node;
@@ -47,7 +41,6 @@ public final class RegistryAnnouncer implements Announcer {
     private final Map<String, AnnouncedRecord> records = new LinkedHashMap<>();
     private final AtomicLong writes = new AtomicLong();
     private @Nullable AnnouncedRecord registration;
-    private final boolean replicated;
     private @Nullable AnnouncedRecord storeRecord;
     private long lastWrite;
     private boolean started;
@@ -57,8 +50,7 @@ public final class RegistryAnnouncer implements Announcer {
     /** The highest revision that the watch has reported; 0 before the first snapshot. */
     private long watched;
 
-    public RegistryAnnouncer(String node, Registry registry, boolean replicated) {
-        this.replicated = replicated;
+    public RegistryAnnouncer(String node, Registry registry) {
         this.node = node;
         this.registry = registry;
     }
@@ -69,19 +61,20 @@ public final class RegistryAnnouncer implements Announcer {
      */
     public synchronized void start(NodeRecord record) {
         started = true;
-        if (replicated) {
-            storeRecord = recordFor(new RegistryKey.OfStore(node));
-            storeRecord.leased = false;
-            set(
-                    storeRecord,
-                    new RecordFields()
-                            .with("incarnation", record.incarnation())
-                            .with(WRITES_MARKER, 1)
-                            .toString());
-        }
+        storeRecord = recordFor(new RegistryKey.OfStore(node));
+        storeRecord.leased = false;
+        set(storeRecord, storeValue(record.incarnation()));
         registration = recordFor(new RegistryKey.OfNode(node));
         set(registration, record.toString());
         rewrite();
+    }
+
+    /**
+     * The record of a store. It tells the previous release to expect a {@link
+     * RegistryKey.OfMarker}.
+     */
+    public static String storeValue(long incarnation) {
+        return new RecordFields().with("incarnation", incarnation).with("marker", 1).toString();
     }
 
     /** The revision of the latest confirmed record. */
@@ -105,7 +98,7 @@ public final class RegistryAnnouncer implements Announcer {
         return unconfirmed() == 0 ? lastWrite : 0;
     }
 
-    /** Whether the registry has confirmed the record of this node's replicated store. */
+    /** Whether the registry has confirmed the record of this node's store. */
     public synchronized boolean isStoreAnnounced() {
         return storeRecord != null && storeRecord.revision > 0;
     }
@@ -166,8 +159,8 @@ public final class RegistryAnnouncer implements Announcer {
     private void setRoute(AnnouncedRecord announced) {
         announced.leased = announced.persistent == 0;
         String leasedValue = announced.shards == 0 ? null : "";
-        String lastingValue = replicated ? PERSISTENT_ROUTE : STORED_ROUTE;
-        set(announced, announced.leased ? leasedValue : lastingValue);
+
+        set(announced, announced.leased ? leasedValue : PERSISTENT_ROUTE);
     }
 
     @Override
@@ -183,7 +176,7 @@ public final class RegistryAnnouncer implements Announcer {
         }
         announced.member = member;
         MemberRecord record = describe(member);
-        announced.leased = !record.persistent() && !(replicated && record.durable());
+        announced.leased = !record.persistent() && !record.durable();
         set(announced, record.toString());
     }
 
@@ -283,14 +276,14 @@ public final class RegistryAnnouncer implements Announcer {
                 return;
             }
             announced.writing = false;
-            announced.confirmed =
-                    !replicated || announced.value == null || revision > announced.overwritten;
+            announced.confirmed = announced.value == null || revision > announced.overwritten;
             announced.overwritten = 0;
             announced.revision = revision;
             lastWrite = Math.max(lastWrite, revision);
             if (announced.value != null) {
                 latest = Math.max(latest, revision);
             }
+
             waiters = announced.takeWaiters();
             keepNewerThanRegistration(announced);
             forget(announced);
@@ -341,6 +334,7 @@ public final class RegistryAnnouncer implements Announcer {
 
     /** Rewrites the records, because the leased ones have expired. */
     public synchronized void leaseLost() {
+
         latest = 0;
         lastWrite = 0;
         if (registration != null) {
@@ -376,6 +370,7 @@ public final class RegistryAnnouncer implements Announcer {
         // registry may have been restored from a backup.
         boolean first = watched == 0;
         if (revision < watched) {
+
             latest = Math.min(latest, revision);
             lastWrite = Math.min(lastWrite, revision);
         }
@@ -421,7 +416,7 @@ public final class RegistryAnnouncer implements Announcer {
         watched = Math.max(watched, entry.revision());
         AnnouncedRecord announced = records.get(entry.key());
         if (announced == null || !entry.value().equals(announced.value)) {
-            if (replicated && started) {
+            if (started) {
                 repair(entry);
             }
             return null;

@@ -9,12 +9,9 @@ import io.rotamq.core.durable.Waiting;
 import io.rotamq.core.migration.snapshot.HeldMessages;
 import io.rotamq.core.migration.snapshot.SnapshotBuilder;
 import io.rotamq.core.port.Batch;
-import io.rotamq.core.port.Counter;
-import io.rotamq.core.port.DropReason;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.session.SessionChange.Disposition;
 import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Member;
 import io.rotamq.core.share.RedeliveryOffer;
 import io.rotamq.core.strategy.Message;
 import java.util.ArrayList;
@@ -258,41 +255,11 @@ final class MigratingDeliveries {
     }
 
     /**
-     * It will never be known whether the other node has the snapshot. QoS 1 messages stay, to be
-     * returned or forwarded, and may be duplicated. QoS 2 is not delivered from here
-     * [MQTT-4.8.2-5].
+     * Takes the non-shared messages out of a stale copy, for the session that the client has now.
+     * They go to pages, which stay until that session has committed them. Unacknowledged QoS 2
+     * stays behind, since the client may have it.
      */
-    void snapshotInDoubt() {
-        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
-            if (o.qos == 1) {
-                port.meter().count(Counter.CLUSTER_UNCERTAIN);
-            }
-        }
-        for (QueuedDelivery queued :
-                unfinished.dequeue(w -> isInSnapshot(w) && w.qos() == 2, Disposition.DONE)) {
-            Member member = queued.member();
-            if (member == null) {
-                port.meter()
-                        .dropMessage(
-                                DropReason.UNCERTAIN,
-                                session,
-                                queued.message(),
-                                session.clientId());
-            } else {
-                member.drop(DropReason.UNCERTAIN, port.meter(), queued.message());
-                unfinished.unlock(queued.keyLock());
-            }
-        }
-        port.meter().add(Counter.CLUSTER_UNCERTAIN, queue.select(this::isInSnapshot).size());
-        session.outbox.snapshotted = null;
-    }
-
-    /**
-     * Takes the non-shared messages out of a stale copy, for the session that the client has now. A
-     * stored copy writes them to pages, which stay until that session has committed them; any other
-     * adds them to the snapshot. Unacknowledged QoS 2 stays behind, since the client may have it.
-     */
-    void moveNonSharedTo(SnapshotBuilder builder) {
+    void pageNonShared() {
         List<InflightDelivery> unacknowledged = new ArrayList<>();
         for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
             if (o.member == null && o.qos == 1 && o.ref != null) {
@@ -300,9 +267,7 @@ final class MigratingDeliveries {
             }
         }
         List<QueuedDelivery> plain = queue.select(each -> each.member() == null);
-        if (!session.isDurable()) {
-            plain.forEach(each -> addQueued(builder, each));
-        } else if (queue.pages() != null || !plain.isEmpty() || !unacknowledged.isEmpty()) {
+        if (queue.pages() != null || !plain.isEmpty() || !unacknowledged.isEmpty()) {
             page(unacknowledged.stream().map(InflightDelivery::asQueued).toList(), plain);
         }
         unacknowledged.forEach(

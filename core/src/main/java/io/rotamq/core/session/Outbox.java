@@ -215,12 +215,6 @@ final class Outbox {
         quota.close();
     }
 
-    void subscribedNonShared() {
-        if (session.deduplicator != null) {
-            session.deduplicator.subscribed(port.hasAllReceipts(session.clientId()));
-        }
-    }
-
     /** Like {@link #deliverNonShared}, for a message that must not overtake forwarded ones. */
     void deliverDirect(Message message, Grant grant) {
         if (held != null && grant.qosOf(message) > 0) {

@@ -32,12 +32,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Checking access at CONNECT instead would read the whole queue.
  */
 final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
-    /**
-     * How long a segment waits for a node that sends nothing; a replicated one may need adopting.
-     */
-    private static final long WAIT_MILLIS = 15_000;
-
-    private static final long REPLICATED_WAIT_MILLIS = 120_000;
+    /** How long a segment waits for a node that sends nothing; it may need adopting. */
+    private static final long WAIT_MILLIS = 120_000;
 
     /** How long such a node may still complete its segment. Until then the session keeps paging. */
     private static final long GIVE_UP_MILLIS = 24 * 3_600_000;
@@ -451,11 +447,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
             boolean excused = isFrozen() || (awaitsSenders() && session.port.isAway(_ -> true));
             waitingSince =
                     excused ? now : Math.max(waitingSince, pager.forwarding().lastReceived());
-            overdue =
-                    now - waitingSince
-                            >= (session.port.receipts() == null
-                                    ? WAIT_MILLIS
-                                    : REPLICATED_WAIT_MILLIS);
+            overdue = now - waitingSince >= WAIT_MILLIS;
         } else if (!isFrozen()
                 && (now - waitingSince >= GIVE_UP_MILLIS
                         || (!paged.tail().isEmpty() && !paged.canSpill()))) {

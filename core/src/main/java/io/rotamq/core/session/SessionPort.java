@@ -32,12 +32,7 @@ public interface SessionPort {
         return null;
     }
 
-    /** Null unless the store is replicated. */
-    default @Nullable Receipts receipts() {
-        return null;
-    }
-
-    /** Null unless the node has a store, and other nodes may send QoS 2 messages again. */
+    /** Null on a standalone node, to which no other sends QoS 2 messages again. */
     default @Nullable Receipts sessionReceipts() {
         return null;
     }
@@ -127,9 +122,4 @@ public interface SessionPort {
 
     /** The last member of the group has left. */
     void groupEnded(Group group);
-
-    /** Whether sessions move as frozen copies, between replicated stores. */
-    default boolean isReplicated() {
-        return false;
-    }
 }

@@ -94,7 +94,6 @@ public final class SessionTransfer {
                         history.highWaterMarks(),
                         history.gap(),
                         deliveries.waiting(),
-                        port.hasAllReceipts(session.clientId()),
                         outbox.hasReplays() ? outbox.replays().snapshot() : List.of(),
                         session.storeId());
         SessionSnapshot snapshot =
@@ -111,10 +110,6 @@ public final class SessionTransfer {
     public boolean forwardsNonShared() {
         return subscriptions.values().stream()
                 .anyMatch(each -> each.record(SessionSnapshot.SESSION).queuesNonShared());
-    }
-
-    public boolean hasSharedSubscriptions() {
-        return subscriptions.values().stream().anyMatch(each -> each.member() != null);
     }
 
     /** False for a QoS 2 message that another node has sent before; else records its receipt. */
@@ -192,25 +187,14 @@ public final class SessionTransfer {
         deliveries.markSnapshotted();
     }
 
-    /** The latest delivery that a snapshot of a stored session has now. */
-    public long lastSequence() {
-        return state.writer.lastSequence();
-    }
-
     /** Keeps a recovered session from giving new deliveries the numbers of a snapshot's. */
     public void skipSequences(long lastSequence) {
         state.writer.skipSequences(lastSequence);
     }
 
-    /** Notes which snapshot another node has, by its {@link #lastSequence}. */
+    /** Notes which snapshot another node has, by its latest delivery. */
     public void markSnapshotSent(long lastSequence) {
         deliveries.markSnapshotted(lastSequence);
-    }
-
-    /** See {@link UnfinishedDeliveries#returnStranded}. */
-    public int returnStranded(boolean maybeSent) {
-        freeze();
-        return outbox.unfinished().returnStranded(maybeSent);
     }
 
     /** The other node has the snapshot; later group messages return to their groups. */
@@ -224,18 +208,9 @@ public final class SessionTransfer {
         outbox.unfinished().returnShared();
     }
 
-    /** It is unknown whether another node has the snapshot, if one was taken. */
-    public void snapshotInDoubt() {
-        deliveries.snapshotInDoubt();
-    }
-
-    /**
-     * Empties a stale copy of its non-shared messages, and returns those that no page has taken.
-     */
-    public SessionSnapshot takeQueued(Clock clock) {
-        SnapshotBuilder builder = new SnapshotBuilder(session.clientId(), clock);
-        deliveries.moveNonSharedTo(builder);
-        return builder.messagesOnly(MigrationState.LOCAL, outbox.snapshotGap, session.storeId());
+    /** Writes the non-shared messages of a stale copy to pages, which go to the current owner. */
+    public void pageNonShared() {
+        deliveries.pageNonShared();
     }
 
     /** Deletes the records of non-shared subscriptions, which stay in effect until a restart. */
@@ -263,18 +238,13 @@ public final class SessionTransfer {
     }
 
     /**
-     * Restores another node's snapshot into this new session.
+     * Restores another node's snapshot into this new session, which stays frozen until the registry
+     * decides on it.
      *
      * @param arrivalNumbers supplies this shard's arrival numbers
-     * @param migrationState {@link MigrationState#OFFERED} freezes the copy until the registry
-     *     decides on it
      */
     public void importSnapshot(
-            SessionSnapshot snapshot,
-            String from,
-            Clock clock,
-            LongSupplier arrivalNumbers,
-            MigrationState migrationState) {
+            SessionSnapshot snapshot, String from, Clock clock, LongSupplier arrivalNumbers) {
         Map<Long, Message> messages = SnapshotMessages.restore(snapshot, clock, arrivalNumbers);
         deduplicator().resume(snapshot.history());
         outbox.snapshotGap = snapshot.history().gap();
@@ -291,18 +261,14 @@ public final class SessionTransfer {
                         imported.expiry(),
                         imported.offlineSince(),
                         imported.will(),
-                        migrationState);
-        if (migrationState == MigrationState.LOCAL) {
-            state.apply(updated);
-        } else {
-            state.execute(updated);
-            freeze();
-        }
+                        MigrationState.OFFERED);
+        state.execute(updated);
+        freeze();
         SessionRestorer restorer = session.restorer();
         snapshot.subscriptions()
                 .forEach(record -> restorer.importRecord(record, generations.getAsLong()));
         snapshot.inbound().forEach(state::importInbound);
-        PageTransfer manifest = session.isDurable() ? snapshot.pages() : null;
+        PageTransfer manifest = snapshot.pages();
         List<DeliveryRecord> all = snapshot.deliveries();
         int ahead = manifest == null ? all.size() : manifest.ahead();
         importDeliveries(all.subList(0, ahead), messages);
@@ -404,7 +370,7 @@ public final class SessionTransfer {
             forwarded.forEach(message -> importForwarded(message, following, remembered));
             return;
         }
-        int rank = held.heard(from, snapshot.history().copy(), port.isReplicated(), port.now());
+        int rank = held.heard(from, snapshot.history().copy(), port.now());
         if (!forwarded.isEmpty()) {
             outbox.schedulePurge();
             deliveries.queueAhead(
@@ -424,10 +390,7 @@ public final class SessionTransfer {
         if (!subscriptions.matchesNonShared(message)) {
             port.meter()
                     .dropMessage(DropReason.SESSION_ENDED, session, message, session.clientId());
-        } else if ((deduplicator == null
-                        || ((following || !deduplicator.isSentDirectly(message))
-                                && deduplicator.admits(message)))
-                && isNew(message)) {
+        } else if ((deduplicator == null || deduplicator.admits(message)) && isNew(message)) {
             boolean certainlyNew =
                     ((following || port.hasAllReceipts(session.clientId()))
                                     && message.qos() == 2

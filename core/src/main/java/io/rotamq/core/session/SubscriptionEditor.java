@@ -73,9 +73,7 @@ public final class SubscriptionEditor {
                         .withExplicitSettlement(explicitSettlement || explicitByConnect)
                         .withJobDetails(jobDetails)
                         .withEnrollment(enrollment);
-        if (!filter.isShared() && state.subscriptions.get(filter) == null) {
-            outbox.subscribedNonShared();
-        }
+
         state.deniedGroup &= !filter.isShared();
         return state.execute(SessionCommands.subscribe(state, filter, grant, keys));
     }

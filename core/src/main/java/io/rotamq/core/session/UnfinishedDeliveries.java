@@ -245,31 +245,6 @@ final class UnfinishedDeliveries {
         returns.send();
     }
 
-    /**
-     * Lets other members do the work of a copy that cannot be resumed for now; returns how much.
-     *
-     * @param maybeSent whether another node may have the copy, so that QoS 2 must stay
-     */
-    int returnStranded(boolean maybeSent) {
-        Returns returns = new Returns(port);
-        int count = 0;
-        for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
-            if (o.member != null && o.qos == 1 && o.offer == null) {
-                returns.add(o.member, takeBack(o, "disconnected"));
-                count++;
-            }
-        }
-        for (QueuedDelivery queued :
-                dequeue(
-                        w -> w.member() != null && (w.qos() == 1 || !maybeSent),
-                        Disposition.RETURNED)) {
-            returns.add(Objects.requireNonNull(queued.member()), backlogEntry(queued));
-            count++;
-        }
-        returns.send();
-        return count;
-    }
-
     /** The session has ended: returns what other members may deliver, and drops the rest. */
     void end() {
         Returns returns = new Returns(port);

@@ -10,6 +10,7 @@ import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.mqtt.ReasonCode;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -108,13 +109,18 @@ class ClusterMoveTest {
     }
 
     @Test
-    void aNodeThatNeverSaysThatItKnowsOfAMoveIsGivenUpAndThatIsCounted() {
+    void theOldCopyWaitsForADeadNodeUntilThatIsRemoved() {
         subscriber("n1", "a", "t");
         world.pass(1_000);
         world.kill("n3");
         client("n2", "a");
         world.pass(ClusterWorld.SETTINGS.peerWait() + 5_000);
-        assertThat(world.total(Counter.CLUSTER_MOVES_UNHEARD)).isEqualTo(1);
+        assertThat(world.box("n1").node.sessionMemoryUsed()).isPositive();
+
+        world.remove("n3");
+        world.pass(1_000);
+
+        assertThat(world.total(Counter.CLUSTER_MOVES_UNHEARD)).isZero();
         assertThat(world.box("n1").node.sessionMemoryUsed()).isZero();
     }
 
@@ -132,8 +138,7 @@ class ClusterMoveTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"n1", "n2"})
-    void ifEitherNodeIsKilledBeforeThatWordTheReceiptDecidesAndOnlyQos1DoesNotWaitForIt(
-            String node) {
+    void ifEitherNodeIsKilledBeforeThatWordTheRecordDecidesAndNothingIsRepeated(String node) {
         ClusterClient other = keepForAnAbsentMember();
         world.links.lose(Frame.Moved.class::isInstance);
         ClusterClient after = client("n2", "a");
@@ -146,9 +151,9 @@ class ClusterMoveTest {
         world.pass(5_000);
         world.restart(node, killed);
         world.pass(10_000);
-        boolean receiverWasDown = node.equals("n2");
-        assertThat(other.news()).isEqualTo(receiverWasDown ? List.of("one") : List.of());
-        assertThat(world.total(Counter.CLUSTER_UNCERTAIN)).isEqualTo(receiverWasDown ? 1 : 0);
+
+        assertThat(other.news()).isEmpty();
+        assertThat(world.total(Counter.CLUSTER_UNCERTAIN)).isZero();
         assertThat(world.dropped()).isZero();
         assertThat(world.box("n1").node.sessionMemoryUsed()).isZero();
     }
@@ -156,7 +161,7 @@ class ClusterMoveTest {
     @Test
     void aSessionThatNoHeirGotGoesOnWhenItsNodeIsBack() {
         keepForAnAbsentMember();
-        world.links.lose(Frame.Handover.class::isInstance);
+        world.links.lose(Frame.Session.class::isInstance);
         ClusterWorld.Box stopped = world.box("n1");
         stopped.shard(0).handOver();
         world.pass(1_000);
@@ -251,17 +256,37 @@ class ClusterMoveTest {
     }
 
     @Test
-    void aSessionIsServedByWayOfItsOldNodeWhileTheRegistryCannotTellOthersOfTheMove() {
+    void aMoveThatTheRegistryCannotCommitLosesNothing() {
         subscriber("n1", "a", "t");
         ClusterClient publisher = client("n3", "publisher");
         world.links.hold("n1", "n2");
-        ClusterClient after = client("n2", "a");
+        ClusterClient refused = client("n2", "a");
         world.registries.halt();
         world.links.release("n1", "n2");
-        world.pass(100_000);
+        world.pass(20_000);
         publisher.publish("t", 2, "still");
         world.pass(1_000);
-        assertThat(after.news()).containsExactly("still");
+        assertThat(refused.connack.reasonCode()).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
+
+        world.registries.resume();
+        world.pass(5_000);
+
+        assertThat(client("n2", "a").news()).containsExactly("still");
+    }
+
+    @Test
+    void aNodeWhoseDiskHasFailedLeavesTheSessionWhereItIs() {
+        world = new ClusterWorld(1, 1, GroupSettings.DEFAULTS, false, "n1", "n2", "n3");
+        subscriber("n1", "a", "t").drop();
+        publish(2, "kept");
+        world.box("n2").store.fail("broken");
+
+        ClusterClient refused = client("n2", "a");
+        world.pass(2_000);
+
+        assertThat(refused.connack.reasonCode()).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
+        world.kill("n2");
+        assertThat(client("n1", "a").news()).containsExactly("kept");
     }
 
     @ParameterizedTest

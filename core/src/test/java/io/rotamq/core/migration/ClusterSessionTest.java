@@ -61,8 +61,23 @@ class ClusterSessionTest {
         assertThat(a.isClosed()).isTrue();
         assertThat(again.isClosed()).isFalse();
         publisher("n3").publish("t", 1, "1");
-        world.settle();
+        world.pass(100);
         assertThat(again.news()).containsExactly("1");
+    }
+
+    @Test
+    void aSessionThatReplacesACleanOneIsRecordedBeforeItsClientIsAccepted() {
+        new ClusterClient(world.box("n1").node, 0, "a").connect(100, 0);
+        world.settle();
+        world.box("n1").registry.pause();
+
+        ClusterClient stored = client("n1", "a");
+        assertThat(stored.connack).isNull();
+        world.box("n1").registry.unpause();
+        world.settle();
+
+        assertThat(stored.connack).isNotNull();
+        assertThat(client("n2", "a").connack.sessionPresent()).isTrue();
     }
 
     @Test
@@ -97,7 +112,7 @@ class ClusterSessionTest {
     private static List<String> hop(long seed, long shortestStay) {
         Random random = new Random(seed);
         ClusterWorld busy =
-                new ClusterWorld(seed, 2, GroupSettings.DEFAULTS, false, "n1", "n2", "n3");
+                new ClusterWorld(seed, 2, GroupSettings.DEFAULTS, true, "n1", "n2", "n3");
         ClusterClient at = busy.box("n1").client(0, "a").subscribe("t", 2);
         busy.settle();
         ClusterClient publisher = new ClusterClient(busy.box("n3").node, 1, "publisher");
@@ -118,9 +133,10 @@ class ClusterSessionTest {
             busy.pass(shortestStay + random.nextInt(4) * 400L);
         }
         busy.pass(15_000);
-        List<String> received = new ArrayList<>();
-        connections.forEach(each -> received.addAll(each.news()));
-        received.removeIf(payload -> payload.endsWith("!"));
+        List<String> received = connections.stream().flatMap(each -> each.news().stream()).toList();
+        assertThat(received).filteredOn(payload -> !payload.endsWith("!")).doesNotHaveDuplicates();
+        // One whose first sending still waited for its commit arrives only as a repeat.
+        received = received.stream().map(payload -> payload.replace("!", "")).distinct().toList();
         List<String> all = new ArrayList<>();
         for (int i = 1; i <= published; i++) {
             all.add(String.valueOf(i));
@@ -166,25 +182,16 @@ class ClusterSessionTest {
         }
         world.settle();
         world.pass(2_000);
-        confirmsHandOver("n1");
         assertThat(world.box("n1").node.sessions()).isZero();
         publisher.publish("t", 1, "2");
         world.settle();
-        world.kill("n1");
+        world.stop("n1");
         world.pass(5_000);
         publisher.publish("t", 1, "3");
         world.settle();
         assertThat(client("n2", "a").news()).containsExactly("1", "2", "3");
         assertThat(client("n3", "m").news()).containsExactly("1", "2", "3");
         assertThat(world.dropped()).isZero();
-    }
-
-    /** A hand-over is complete on the second poll that finds nothing left. */
-    private void confirmsHandOver(String node) {
-        for (int i = 0; i < 2; i++) {
-            world.box(node).shard(i).handOver();
-            assertThat(world.box(node).shard(i).handOver()).isTrue();
-        }
     }
 
     /** What is sent again meanwhile is the same, and is not refused for being there already. */
@@ -207,14 +214,14 @@ class ClusterSessionTest {
         assertThat(world.links.sent(Frame.Moved.class))
                 .extracting(Frame.Moved::verdict)
                 .containsExactly(Frame.Verdict.ACCEPTED);
-        confirmsHandOver("n1");
-        assertThat(client("n2", "a").news()).containsExactly("1!");
+        world.stop("n1");
+        // The job has returned to its group, whose backlog did not wait for the registry.
+        assertThat(client("n2", "a").news()).containsExactly("1");
         assertThat(world.dropped()).isZero();
     }
 
-    /** The node that has all of a session gets it, though the registry answers too late. */
     @Test
-    void aSessionIsThereThoughItsNodeIsGoneBeforeTheRegistryAnswers() {
+    void aSessionStaysWithANodeThatIsGoneBeforeTheRegistryAnswers() {
         ClusterClient a = client("n1", "a").subscribe("t", 1);
         world.settle();
         a.drop();
@@ -225,9 +232,11 @@ class ClusterSessionTest {
             world.box("n1").shard(i).handOver();
         }
         world.pass(4_000);
+        ClusterWorld.Box killed = world.box("n1");
         world.kill("n1");
         world.pass(2_000);
         world.registries.resume();
+        world.restart("n1", killed);
         world.pass(5_000);
         assertThat(client("n2", "a").news()).containsExactly("1");
     }
@@ -241,7 +250,7 @@ class ClusterSessionTest {
     void aClientThatConnectsWhileItsSessionIsHandedOverFindsIt(long seed) {
         Random random = new Random(seed);
         ClusterWorld busy =
-                new ClusterWorld(seed, 2, GroupSettings.DEFAULTS, false, "n1", "n2", "n3");
+                new ClusterWorld(seed, 2, GroupSettings.DEFAULTS, true, "n1", "n2", "n3");
         ClusterClient a = busy.box("n1").client(0, "a").subscribe("t", 1);
         busy.settle();
         a.drop();

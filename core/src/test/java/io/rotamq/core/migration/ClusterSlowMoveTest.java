@@ -136,7 +136,7 @@ class ClusterSlowMoveTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 5_000})
-    void aClientIsServedWithinTwoSecondsOfItsNodeFallingSilent(int waited) {
+    void aClientIsRefusedWithinTwoSecondsOfItsNodeFallingSilent(int waited) {
         queue(1, 2);
         world.links.jam("n1", "n2");
         ClusterClient back = client("n2", 0);
@@ -144,31 +144,38 @@ class ClusterSlowMoveTest {
         assertThat(back.connack).isNull();
         world.links.hold("n1", "n2");
         world.pass(2_000);
-        assertThat(back.connack.reasonCode()).isEqualTo(ReasonCode.SUCCESS);
-        assertThat(back.connack.sessionPresent()).isFalse();
+        assertThat(back.connack.reasonCode()).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
     }
 
     @Test
-    void aCleanStartDoesNotWaitForASlowNode() {
+    void aCleanStartWaitsUntilTheOldSessionHasEnded() {
         queue(1, 2);
         world.links.jam("n1", "n2");
         ClusterClient back =
                 new ClusterClient(world.box("n2").node, 0, "c0").connect(100, 60, true, null);
         world.pass(2_000);
+        assertThat(back.connack).isNull();
+
+        world.links.release("n1", "n2");
+        world.pass(100);
+
         assertThat(back.connack.reasonCode()).isEqualTo(ReasonCode.SUCCESS);
+        assertThat(back.connack.sessionPresent()).isFalse();
     }
 
     @Test
-    void aNodeThatLivesAndSendsNoSessionIsGivenUpInTheEnd() {
+    void aSessionOutlastsAFetchThatIsGivenUp() {
         queue(1, 2);
         world.box("n1").storing = false;
         client("n2", 0).drop();
         world.pass(301_000);
-        ClusterClient back = client("n2", 0).subscribe("t", 2);
-        assertThat(back.connack.sessionPresent()).isFalse();
         world.box("n1").storing = true;
         world.pass(2_000);
-        assertThat(back.news().size() + world.dropped()).isEqualTo(2);
+
+        ClusterClient back = client("n2", 0);
+        world.pass(1_000);
+
+        assertGotAll(back);
     }
 
     @Test

@@ -82,7 +82,7 @@ class ClusterWillTest {
     @ValueSource(booleans = {false, true})
     void aWillIsPublishedOnceThoughItsClientIsBackElsewhereAtThatMoment(boolean clean) {
         for (int steps = 0; steps < 30; steps++) {
-            world = new ClusterWorld(steps, 1, GroupSettings.DEFAULTS, false, "n1", "n2", "n3");
+            world = new ClusterWorld(steps, 1, GroupSettings.DEFAULTS, true, "n1", "n2", "n3");
             ClusterClient witness = witness();
             ClusterClient a = connect("n1", false, 0);
             world.settle();

@@ -289,10 +289,10 @@ class ForwardingGapTest {
         assertAllArriveInOrder();
     }
 
-    /** The first message goes only to n1, and arrives there when the transfer is in doubt. */
+    /** The first message goes only to n1, and arrives there long after the move. */
     @ParameterizedTest
     @CsvSource({"1", "2"})
-    void aCopyInDoubtStaysSubscribedForAMessageOnItsWay(int qos) {
+    void aCopyWhoseAnswerIsLostStaysSubscribedForAMessageOnItsWay(int qos) {
         move(
                 false,
                 () -> {
@@ -310,31 +310,6 @@ class ForwardingGapTest {
         publish(qos, "3");
         world.links.heal("n1", "n3");
         world.pass(5_000);
-
-        assertAllArriveInOrder();
-        assertThat(device.received).doesNotHaveDuplicates();
-    }
-
-    /** n1 waits for the dead n3, and so queues what the new session gets directly too. */
-    @ParameterizedTest
-    @CsvSource({"1, 10000", "2, 10000", "1, 90000", "2, 90000"})
-    void aCopyInDoubtRepeatsNothingToAnEmptySession(int qos, long absence) {
-        move(false, () -> world.links.lose(frame -> frame instanceof Frame.Moved));
-        ClusterWorld.Box dead = world.box("n3");
-        world.kill("n3");
-        world.links.lose(null);
-        world.links.release("n4", "n1");
-        device = connect("n4", "device");
-        world.pass(5_000);
-        assertThat(device.connack.sessionPresent()).isFalse();
-        device.subscribe("t", 2);
-        world.pass(3_000);
-        publish(qos, "1");
-        publish(qos, "2");
-        world.pass(absence);
-        publish(qos, "3");
-        world.restart("n3", dead);
-        world.pass(10_000);
 
         assertAllArriveInOrder();
         assertThat(device.received).doesNotHaveDuplicates();
@@ -365,7 +340,6 @@ class ForwardingGapTest {
         assertAllArriveInOrder();
     }
 
-    /** Its view still names itself as the owner. */
     @Test
     void aSessionWaitsForAPreviousOwnerWithoutTheRegistry() {
         move(
@@ -373,7 +347,6 @@ class ForwardingGapTest {
                 () -> {
                     world.links.jam("n2", "n1");
                     publish(1, "1");
-                    world.box("n1").registry.partition();
                 });
         world.links.release("n2", "n1");
         world.boxes().forEach(box -> box.registry.partition());

@@ -8,21 +8,20 @@ import io.rotamq.core.paging.TinyPages;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
-import io.rotamq.core.port.Store;
-import java.nio.charset.StandardCharsets;
+import io.rotamq.mqtt.ReasonCode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Nodes without replicas are killed at any step of a session's transfer, and come back in any
- * order. It takes {@code -Dsim.first} and {@code -Dsim.seeds}.
+ * Nodes are killed at any step of a session's transfer, and come back in any order. Every third
+ * seed has one replica. It takes {@code -Dsim.first} and {@code -Dsim.seeds}.
  */
 class InterruptedTransferTest {
     private static final int FIRST = Integer.getInteger("sim.first", 0);
@@ -61,7 +60,8 @@ class InterruptedTransferTest {
                                 offline,
                                 GroupSettings.DEFAULTS.backlog(),
                                 100),
-                        true);
+                        seed % 3 != 2);
+        world.statefulNodes = world.cluster.replicated() ? Set.copyOf(NODES) : null;
         world.paging = TinyPages.of(seed);
         NODES.forEach(world::start);
         world.pass(1_100);
@@ -100,13 +100,6 @@ class InterruptedTransferTest {
         if (fault == Fault.ALL_NODES_AND_REGISTRY) {
             world.registries.wipe();
         }
-        if (fault == Fault.SOURCE) {
-            // If the client gets an empty session meanwhile, it subscribes again.
-            world.pass(5_000);
-            connections.stream()
-                    .filter(each -> !each.connack.sessionPresent())
-                    .forEach(each -> each.subscribe("t", 2).subscribe("$share/g/jobs", 2));
-        }
         Collections.shuffle(killed, random);
         for (ClusterWorld.Box box : killed) {
             world.pass(List.of(0, 500, 4_000, 40_000).get(random.nextInt(4)));
@@ -124,28 +117,19 @@ class InterruptedTransferTest {
     private void assertNothingIsLost() {
         ClusterClient last = connect(NODES.get(random.nextInt(3)));
         world.pass(20_000);
-        assertThat(last.connack.sessionPresent()).as("session present").isTrue();
+        assertThat(last.connack.reasonCode()).isEqualTo(ReasonCode.SUCCESS);
+        assertThat(connections)
+                .filteredOn(
+                        each ->
+                                each.connack != null
+                                        && each.connack.reasonCode() == ReasonCode.SUCCESS)
+                .allMatch(each -> each.connack.sessionPresent(), "session present");
         List<String> all = connections.stream().flatMap(each -> each.received.stream()).toList();
         assertThat(all).filteredOn(text -> !text.endsWith("!")).doesNotHaveDuplicates();
         List<String> first = all.stream().map(text -> text.replace("!", "")).distinct().toList();
         assertThat(first).filteredOn(PLAIN::contains).isEqualTo(PLAIN);
         assertThat(first).filteredOn(JOBS::contains).containsExactlyInAnyOrderElementsOf(JOBS);
         assertThat(world.dropped()).as("drops").isZero();
-        assertThat(world.boxes().stream().mapToInt(InterruptedTransferTest::transfers).sum())
-                .as("records of transfers")
-                .isZero();
-    }
-
-    private static int transfers(ClusterWorld.Box box) {
-        int[] count = new int[1];
-        box.store.forEach(
-                Store.Kind.META,
-                (key, _) ->
-                        count[0] +=
-                                new String(key, StandardCharsets.UTF_8).startsWith("core/transfer/")
-                                        ? 1
-                                        : 0);
-        return count[0];
     }
 
     private void forEachSeed(Runnable scenario) {
@@ -196,30 +180,9 @@ class InterruptedTransferTest {
                 });
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"n2", "n3"})
-    void theQueueOfADeadNodeFollowsAnEmptySessionThatHasRestartedAndMoved(String last) {
-        start(2, OfflineMembers.KEEP);
-        ClusterWorld.Box dead = kill(List.of("n1")).getFirst();
-        world.pass(5_000);
-        ClusterClient empty = connect("n2");
-        world.pass(2_000);
-        empty.subscribe("t", 2).subscribe("$share/g/jobs", 2);
-        world.pass(60_000);
-        world.restart("n2", kill(List.of("n2")).getFirst());
-        world.pass(5_000);
-        connect(last);
-        world.pass(60_000);
-
-        world.restart("n1", dead);
-        world.pass(20_000);
-
-        assertNothingIsLost();
-    }
-
     @Test
     void aBacklogWaitsForTheNodeOfItsMemberWhenTheRegistryIsEmpty() {
-        start(1, OfflineMembers.SKIP);
+        start(5, OfflineMembers.SKIP);
         List<ClusterWorld.Box> killed = kill(NODES);
         world.registries.wipe();
 
@@ -233,7 +196,7 @@ class InterruptedTransferTest {
 
     @Test
     void aBacklogWaitsForAMemberWhoseNewOwnerDiedBeforeItHadTheSession() {
-        start(1, OfflineMembers.SKIP);
+        start(5, OfflineMembers.SKIP);
         world.links.jam("n2", "n1");
         connect("n2");
         world.settle();
@@ -251,7 +214,7 @@ class InterruptedTransferTest {
 
     @Test
     void aBacklogWaitsForADeadNodeWhoseRecordsTheRegistryLoses() {
-        start(1, OfflineMembers.SKIP);
+        start(5, OfflineMembers.SKIP);
         ClusterWorld.Box killed = kill(List.of("n1")).getFirst();
         world.pass(5_000);
         world.registries.wipe();

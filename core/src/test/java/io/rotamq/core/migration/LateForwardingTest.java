@@ -113,6 +113,7 @@ class LateForwardingTest {
         publishBoth();
         world.pass(2 * Deduplicator.MEMORY + 1_000);
         ClusterClient last = client("n3", "a");
+        world.links.release("n4", "n2");
         letN1Forward();
         assertThat(last.news()).containsExactly("one", "two");
         assertThat(world.total(Counter.CLUSTER_UNCERTAIN)).isZero();
@@ -136,7 +137,10 @@ class LateForwardingTest {
         assertThat(world.total(Counter.CLUSTER_UNCERTAIN)).isZero();
     }
 
-    /** The copy on n1 was left behind, and has the second message before the session does. */
+    /**
+     * n1 was removed although it runs. Its copy was left behind, and has the second message before
+     * the session does.
+     */
     @Test
     void aMessageOfAStaleCopyDoesNotOvertakeHeldOnes() {
         ClusterClient publisher = client("n4", "publisher");
@@ -144,6 +148,9 @@ class LateForwardingTest {
         world.pass(1_100);
         world.links.cut("n1", "n2");
         world.links.cut("n1", "n3");
+        world.box("n1").registry.partition();
+        world.pass(5_000);
+        world.remove("n1");
         ClusterClient second = client("n2", "a");
         world.pass(2_000);
         assertThat(second.connack.sessionPresent()).isFalse();
@@ -159,7 +166,8 @@ class LateForwardingTest {
 
         world.links.heal("n1", "n2");
         world.links.heal("n1", "n3");
-        world.pass(4_000);
+        world.box("n1").registry.heal();
+        world.pass(6_000);
         world.links.release("n4", "n2");
         world.links.release("n4", "n3");
         world.pass(1_000);

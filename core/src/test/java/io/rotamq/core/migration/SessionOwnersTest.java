@@ -13,7 +13,7 @@ class SessionOwnersTest {
     private static final String KEY = new RegistryKey.OfOwner("c").text();
 
     private final List<Registry.Answer> answers = new ArrayList<>();
-    private final SessionOwners owners = new SessionOwners("n1", 1, new SilentRegistry(), true);
+    private final SessionOwners owners = new SessionOwners("n1", 1, new SilentRegistry());
     private final OwnerRecord other = new OwnerRecord("n2", 1, 1, 60, null);
 
     @Test

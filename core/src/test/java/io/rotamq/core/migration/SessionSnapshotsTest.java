@@ -10,7 +10,6 @@ import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.port.Store.Kind;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** A session that goes on at another node: what the old one packs, and what the new one does. */
@@ -37,7 +36,9 @@ class SessionSnapshotsTest {
         SessionSnapshot arrived = SessionSnapshot.of(luggage.items());
         assertThat(arrived.toString()).isEqualTo(luggage.toString());
         assertThat(NodeInternals.directory(there.node()).claim(id, 1)).isEqualTo(1);
-        Objects.requireNonNull(NodeInternals.snapshots(there.shard(1)).load(arrived, "n1"));
+        SessionEntry frozen = NodeInternals.snapshots(there.shard(1)).loadFrozen(arrived, "n1");
+        frozen.migrationState(MigrationState.LOCAL);
+        frozen.session().transfer().unfreeze();
         return leaving;
     }
 

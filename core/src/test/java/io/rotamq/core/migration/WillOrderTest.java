@@ -55,6 +55,18 @@ class WillOrderTest {
         device.retain("status", 1, "online");
     }
 
+    /** Until then n1 cannot give the session away, so n2 refuses the client. */
+    private ClusterClient announceOnceN1HasTheRegistry() {
+        ClusterClient refused = connect("n2", 3_600);
+        world.pass(11_000);
+        assertThat(refused.connack.reasonCode()).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
+        world.box("n1").registry.heal();
+        world.pass(3_000);
+        ClusterClient device = connect("n2", 3_600);
+        announce(device);
+        return device;
+    }
+
     private void assertRetainedOnline(int steps) {
         world.pass(5_000);
         ClusterClient reader = world.box("n2").client(0, "reader");
@@ -99,9 +111,7 @@ class WillOrderTest {
             world.pass(100);
         }
 
-        announce(connect("n2", 3_600));
-        world.pass(500);
-        world.box("n1").registry.heal();
+        announceOnceN1HasTheRegistry();
 
         assertRetainedOnline(0);
         assertThat(witness.news()).containsExactlyInAnyOrder("offline", "online");
@@ -166,17 +176,19 @@ class WillOrderTest {
         assertThat(witness.news()).containsExactly("online");
     }
 
-    /** n1 has a fast clock, and publishes the will while no other node hears it. */
-    private ClusterClient returnBeforeTheWillIsHeard(long expiry) {
+    /**
+     * n1 has a fast clock, and publishes the will of a clean session while no other node hears it.
+     */
+    private ClusterClient returnBeforeTheWillIsHeard() {
         start(1);
         world.box("n1").skew = 60_000;
-        ClusterClient first = connect("n1", expiry);
+        ClusterClient first = connect("n1", 0);
         world.settle();
         world.links.cut("n1", "n2");
         world.links.cut("n1", "n3");
         first.drop();
         world.pass(500);
-        return connect("n2", expiry);
+        return connect("n2", 3_600);
     }
 
     private void healN1() {
@@ -195,39 +207,36 @@ class WillOrderTest {
         assertThat(witness.news()).endsWith("online");
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {0, 3_600})
-    void aClientReconnectsIfItsEarlierWillWinsByAFastClock(long expiry) {
-        ClusterClient device = returnBeforeTheWillIsHeard(expiry);
+    @Test
+    void aClientReconnectsIfItsEarlierWillWinsByAFastClock() {
+        ClusterClient device = returnBeforeTheWillIsHeard();
         announce(device);
-
         healN1();
-
-        assertOnlineAfterReconnect(device, expiry);
+        assertOnlineAfterReconnect(device, 3_600);
     }
 
     @Test
     void aClientReconnectsAfterTheWillOfANodeThatHadLostItsSession() {
         start(1);
-        connect("n1", 3_600);
+        connect("n1", 0);
         world.settle();
         world.box("n1").registry.partition();
         world.links.cut("n1", "n2");
         world.links.cut("n1", "n3");
-        ClusterClient device = connect("n2", 3_600);
+        ClusterClient device = connect("n2", 0);
         announce(device);
-        ClusterClient abandoned = connect("n1", 3_600);
+        ClusterClient abandoned = connect("n1", 0);
         world.pass(500);
         abandoned.drop();
 
         healN1();
 
-        assertOnlineAfterReconnect(device, 3_600);
+        assertOnlineAfterReconnect(device, 0);
     }
 
     @Test
     void aClientStaysIfTheWillReplacesTheStatusOfAnEarlierConnection() {
-        ClusterClient earlier = returnBeforeTheWillIsHeard(3_600);
+        ClusterClient earlier = returnBeforeTheWillIsHeard();
         announce(earlier);
         world.pass(100);
         ClusterClient device = connect("n2", 3_600);
@@ -294,11 +303,7 @@ class WillOrderTest {
         world.boxes().forEach(box -> box.storing = true);
         world.pass(100);
 
-        ClusterClient device = connect("n2", 3_600);
-        announce(device);
-        world.pass(500);
-        world.box("n1").registry.heal();
-
+        ClusterClient device = announceOnceN1HasTheRegistry();
         assertRetainedOnline(0);
         assertThat(device.isClosed()).isFalse();
         assertThat(witness.news()).containsOnlyOnce("offline", "gone");
@@ -308,14 +313,14 @@ class WillOrderTest {
     @Test
     void aClientReconnectsAfterALateWillAtTheNodeThatHadLostItsSession() {
         start(1);
-        connect("n1", 3_600);
+        connect("n1", 0);
         world.settle();
         world.box("n1").registry.partition();
         world.links.cut("n1", "n2");
-        ClusterClient elsewhere = connect("n2", 3_600);
+        ClusterClient elsewhere = connect("n2", 0);
         announce(elsewhere);
         world.pass(SimRegistries.PATIENCE);
-        ClusterClient stale = connect("n1", 3_600);
+        ClusterClient stale = connect("n1", 0);
         world.settle();
         stale.drop();
         world.pass(2 * SimRegistries.TIMEOUT + 100);
@@ -323,10 +328,10 @@ class WillOrderTest {
         world.box("n1").registry.heal();
         world.pass(100);
 
-        ClusterClient device = connect("n1", 3_600);
+        ClusterClient device = connect("n1", 0);
         announce(device);
         world.pass(1_000);
 
-        assertOnlineAfterReconnect(device, 3_600);
+        assertOnlineAfterReconnect(device, 0);
     }
 }

@@ -11,6 +11,7 @@ import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.Identity;
+import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ class ClusterPagingTest {
     @BeforeEach
     void startNodes() {
         world.paging = PagingRig.PAGING;
+        world.statefulNodes = Set.of("n1", "n2", "n3");
         world.authorizer =
                 new Authorizer() {
                     @Override
@@ -167,21 +169,21 @@ class ClusterPagingTest {
     }
 
     @Test
-    void aSessionContinuesWithoutASilentNodeAndGetsItsPagesLater() {
+    void newerMessagesWaitForThePagesOfADeadNode() {
         fallBehind(2);
         ClusterClient moved = beginMove("n2");
         ClusterWorld.Box previous = world.box("n1");
         world.kill("n1");
-        world.pass(world.cluster.peerWait() + 21_000);
+        world.pass(130_000);
         publish("n2", "t", 2, COUNT + 1, COUNT + 1);
         List<Integer> received = new ArrayList<>(drain(moved));
-        assertThat(received).contains(COUNT + 1).doesNotContain(COUNT);
+        assertThat(received).doesNotContain(COUNT + 1);
 
         world.restart("n1", previous);
         world.pass(3_000);
-
         received.addAll(drain(moved));
-        assertThat(received).containsExactlyInAnyOrderElementsOf(range(1, COUNT + 1));
+
+        assertThat(received).isEqualTo(range(1, COUNT + 1));
     }
 
     @Test
@@ -189,6 +191,7 @@ class ClusterPagingTest {
         ClusterWorld.Box owner = restartPreviousNodeAloneWithAnEmptyRegistry();
         world.pass(10 * world.cluster.peerWait());
         world.restart("n2", owner);
+        world.start("n3");
         world.pass(3_000);
 
         ClusterClient returned = connect("n2", "slow").stuck();
@@ -198,17 +201,12 @@ class ClusterPagingTest {
     }
 
     @Test
-    void aClientThatReturnsBeforeTheOwnerGetsThePagesOfBothNodes() {
-        ClusterWorld.Box owner = restartPreviousNodeAloneWithAnEmptyRegistry();
+    void aClientThatReturnsBeforeTheOwnerIsRefused() {
+        restartPreviousNodeAloneWithAnEmptyRegistry();
         world.pass(60_000);
-        ClusterClient early = connect("n1", "slow").stuck();
-        world.pass(100);
-        early.subscribe("t", 2);
-        world.restart("n2", owner);
-        world.pass(10_000);
 
-        // Message 1 was in flight at QoS 2, so the new session must not get it again.
-        assertThat(drain(early)).containsExactlyInAnyOrderElementsOf(range(2, COUNT));
+        assertThat(connect("n1", "slow").connack.reasonCode())
+                .isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
     }
 
     @Test

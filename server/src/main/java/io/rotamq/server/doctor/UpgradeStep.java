@@ -25,6 +25,7 @@ record UpgradeStep(
         static final List<Section> ALL =
                 List.of(
                         new Section("Before the new release starts", StartSteps.ALL),
+                        new Section("Clusters", ClusterSteps.ALL),
                         new Section("Access", AccessSteps.ALL),
                         new Section("Durable groups and streams", GroupSteps.ALL),
                         new Section("Sessions, plain groups and clients", ClientSteps.ALL),

@@ -143,7 +143,13 @@ public final class ClusterFolder {
                                 data.toString().replace("'", "''"),
                                 peers.stream()
                                         .map(peer -> "    - " + peer)
-                                        .collect(Collectors.joining("\n")),
+                                        .collect(
+                                                Collectors.joining(
+                                                        "\n",
+                                                        "",
+                                                        peers.size() == 2
+                                                                ? "\n  replicas: 2"
+                                                                : "")),
                                 hosts.isEmpty()
                                         ? "    # hosts: mqtt.example.com    # further names of the"
                                                 + " listeners"

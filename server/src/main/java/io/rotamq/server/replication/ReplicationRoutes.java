@@ -5,6 +5,8 @@ import io.rotamq.api.ApiModule;
 import io.rotamq.api.ApiRequest;
 import io.rotamq.api.Route;
 import io.rotamq.cluster.supervisor.EtcdSupervisor;
+import io.rotamq.core.adoption.StoreRemoval;
+import io.rotamq.core.cluster.Cluster;
 import io.rotamq.replication.Removal;
 import io.rotamq.replication.Replication;
 import io.rotamq.replication.ReplicationStatus;
@@ -13,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -20,12 +24,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The route that removes a node.
  *
- * @param replication null on a standalone broker or without storage
+ * @param cluster null on a standalone broker
+ * @param replication likewise
  * @param etcd the current supervisor; empty unless the peers run etcd
  */
 public record ReplicationRoutes(
-        @Nullable ClusterReplication replication, Supplier<Optional<EtcdSupervisor>> etcd)
+        @Nullable Cluster cluster,
+        @Nullable ClusterReplication replication,
+        Supplier<Optional<EtcdSupervisor>> etcd)
         implements ApiModule {
+    private static final long ETCD_SECONDS = 10;
 
     @Override
     public List<Route> routes() {
@@ -42,8 +50,17 @@ public record ReplicationRoutes(
         boolean oldDisk = request.flag("old-disk");
         EtcdSupervisor supervisor = etcd.get().orElse(null);
         boolean member = !oldDisk && supervisor != null && supervisor.status().hasVoter(node);
-        if (!member || hasReplicas(node)) {
+        boolean onlyCopy = hasOnlyCopy(node);
+        if (onlyCopy && !request.flag("force")) {
+            throw ApiException.conflict(
+                    "%s has the only copy of its sessions and backlogs: start it, or force the removal and lose them"
+                            .formatted(node));
+        }
+        if ((!member && !onlyCopy) || hasReplicas(node)) {
             moveReplicas(node, request.flag("force"), oldDisk);
+        }
+        if (onlyCopy) {
+            giveUpStore(node);
         }
         if (member) {
             try {
@@ -55,6 +72,23 @@ public record ReplicationRoutes(
             }
         }
         return Map.of("node", node);
+    }
+
+    /** Whether the others wait for a dead node that none of them can adopt. */
+    private boolean hasOnlyCopy(String node) {
+        return cluster != null
+                && replication != null
+                && cluster.replicated().isMissing(node)
+                && !replication.statefulNodes().contains(node);
+    }
+
+    private void giveUpStore(String node) throws ApiException {
+        CompletableFuture<Boolean> recorded = new CompletableFuture<>();
+        StoreRemoval.run(
+                Objects.requireNonNull(cluster).ports().registry(), node, recorded::complete);
+        if (!recorded.completeOnTimeout(false, ETCD_SECONDS, TimeUnit.SECONDS).join()) {
+            throw ApiException.unavailable("etcd has not confirmed the removal: try again");
+        }
     }
 
     private boolean hasReplicas(String node) {

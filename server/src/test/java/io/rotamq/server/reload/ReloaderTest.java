@@ -52,7 +52,7 @@ class ReloaderTest {
 
     @Test
     void settingsThatNeedARestartKeepTheirValueWithAWarning() throws Exception {
-        String cluster = "cluster: {enabled: true, node: n, etcd.user: u}, ";
+        String cluster = "cluster: {enabled: true, node: n, replicas: 1, etcd.user: u}, ";
         ConfigurationSource source =
                 source(
                         "{"

@@ -186,10 +186,11 @@ public final class EtcdProcess implements AutoCloseable {
         return endpoint.getPort();
     }
 
-    /** The settings with which a node joins this etcd's cluster. */
+    /** The settings with which a node joins this etcd's cluster, with one replica. */
     public List<String> settingsFor(String node) {
         return List.of(
                 "cluster.enabled=true",
+                "cluster.replicas=1",
                 "cluster.node=" + node,
                 "cluster.link.port=0",
                 "cluster.etcd.endpoints=" + endpoint);

@@ -40,14 +40,14 @@ public final class NodeFailureTable implements Table {
         Node victim = cluster.nodes().getLast();
         Trial trial;
         try (Probe publisher = Probe.connect(cluster.nodes().get(1).address(), "publisher", 0);
-                Probe client = Probe.connect(victim.address(), name, 300)) {
+                Probe client = Probe.connect(victim.address(), name, 0)) {
             client.subscribe(List.of(name));
             client.awaitRoute(publisher, name);
             victim.process().signal(signal);
             long start = System.nanoTime();
             CompletableFuture<Double> linkDown = untilCleared(survivor, victim, "reachable");
             CompletableFuture<Double> removed = untilCleared(survivor, victim, "registered");
-            try (Probe again = Probe.connectWithRetries(survivor.address(), name, 300)) {
+            try (Probe again = Probe.connectWithRetries(survivor.address(), name, 0)) {
                 again.subscribe(List.of(name + "/again"));
                 again.awaitRoute(publisher, name + "/again");
                 double served = Wait.secondsSince(start);

@@ -9,7 +9,6 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.trace.TraceEvent;
 import io.rotamq.core.trace.Tracer;
 import java.util.ArrayDeque;
@@ -106,9 +105,9 @@ final class DeliveryOutcomes {
     /** Returns the message before the credit, so that an ordered group cannot overtake it. */
     void redispatch(ToMember delivery) {
         Group group = delivery.member.group();
-        MessageStore messageStore = shard.messageStore();
-        if (messageStore != null && delivery.ref != null && delivery.qos == 2) {
-            messageStore.markUnsent(delivery.ref);
+
+        if (delivery.ref != null && delivery.qos == 2) {
+            shard.store().markUnsent(delivery.ref);
             eraseForward(delivery);
         }
         shard.requeueLater(
@@ -146,30 +145,12 @@ final class DeliveryOutcomes {
         }
     }
 
-    /** Like {@link #resolved}, for a delivery that was {@linkplain #release released}. */
-    void resolvedLate(ToMember delivery, boolean accepted) {
-        MessageStore messageStore = shard.messageStore();
-        if (accepted || messageStore == null || delivery.ref == null) {
-            erase(delivery);
-            return;
-        }
-        messageStore.markUnsent(delivery.ref);
-        eraseForward(delivery);
-        shard.requeueLater(
-                delivery.member.group(),
-                new BacklogEntry(delivery.message, null, null, delivery.ref));
-    }
-
-    void neverResolved(ToMember delivery) {
-        delivery.member.drop(DropReason.UNCERTAIN, shard.meter(), delivery.message);
-        erase(delivery);
-    }
-
     private void eraseForward(ToMember delivery) {
-        MessageStore messageStore = shard.messageStore();
-        if (messageStore != null && delivery.forward != null && delivery.ref != null) {
-            messageStore.deleteRecord(
-                    MessageRef.backlog(delivery.ref.stored(), delivery.forward.text()));
+
+        if (delivery.forward != null && delivery.ref != null) {
+            shard.store()
+                    .deleteRecord(
+                            MessageRef.backlog(delivery.ref.stored(), delivery.forward.text()));
         }
     }
 
@@ -201,17 +182,8 @@ final class DeliveryOutcomes {
 
     /** This node is no longer responsible for the message. */
     private void finish(ToMember delivery) {
-        erase(delivery);
-        release(delivery);
-    }
-
-    private void erase(ToMember delivery) {
         eraseForward(delivery);
         shard.drop(delivery.ref);
-    }
-
-    /** Lets the later messages of its key and group go on. */
-    void release(ToMember delivery) {
         if (delivery.lock != null) {
             shard.unlock(delivery.lock);
         }

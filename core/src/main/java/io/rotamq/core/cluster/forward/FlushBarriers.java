@@ -3,11 +3,9 @@ package io.rotamq.core.cluster.forward;
 import io.rotamq.core.cluster.membership.LocalNode;
 import io.rotamq.core.cluster.membership.Membership;
 import io.rotamq.core.cluster.membership.Peer;
-import io.rotamq.core.cluster.transfer.KnownNodes;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link;
 import io.rotamq.core.link.RequestIds;
-import io.rotamq.core.port.Counter;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -27,9 +25,7 @@ public final class FlushBarriers {
     private final LocalNode node;
     private final Membership membership;
     private final Link link;
-    private final ForwardSettings settings;
     private final RequestIds ids;
-    private final KnownNodes knownNodes;
     private final Deque<Barrier> barriers = new ArrayDeque<>(0);
 
     /** The id of the latest request that each peer has answered. */
@@ -37,56 +33,36 @@ public final class FlushBarriers {
 
     private long nextRetry;
 
-    private record Barrier(Frame.Flush request, long deadline, Runnable done) {}
+    private record Barrier(Frame.Flush request, Runnable done) {}
 
     public FlushBarriers(
-            LocalShard shard,
-            LocalNode node,
-            Membership membership,
-            Link link,
-            RequestIds ids,
-            ForwardSettings settings,
-            KnownNodes knownNodes) {
-        this.knownNodes = knownNodes;
+            LocalShard shard, LocalNode node, Membership membership, Link link, RequestIds ids) {
         this.shard = shard;
         this.node = node;
         this.membership = membership;
         this.link = link;
-        this.settings = settings;
+
         this.ids = ids;
     }
 
     /**
      * Runs an action once all nodes have applied a revision and their earlier messages have reached
-     * this shard's sessions. Without a store it runs at the latest when the peers would have
-     * dropped those messages.
+     * this shard's sessions.
      */
     public void await(long revision, Runnable done) {
         long wanted =
                 barriers.isEmpty()
                         ? revision
                         : Math.max(revision, barriers.getLast().request().revision());
-        barriers.add(
-                new Barrier(
-                        new Frame.Flush(ids.next(), wanted),
-                        shard.messageStore() != null
-                                ? Long.MAX_VALUE
-                                : shard.now() + settings.peerWait(),
-                        done));
+        barriers.add(new Barrier(new Frame.Flush(ids.next(), wanted), done));
+
         tick(shard.now());
     }
 
     /** The registry's revisions have restarted, and may never reach the awaited ones. */
     public void forgetRevisions() {
         for (int left = barriers.size(); left > 0; left--) {
-            Barrier barrier = barriers.remove();
-            barriers.add(
-                    barrier.deadline() == Long.MAX_VALUE
-                            ? new Barrier(
-                                    new Frame.Flush(ids.next(), 0),
-                                    barrier.deadline(),
-                                    barrier.done())
-                            : barrier);
+            barriers.add(new Barrier(new Frame.Flush(ids.next(), 0), barriers.remove().done()));
         }
     }
 
@@ -116,24 +92,17 @@ public final class FlushBarriers {
     }
 
     private List<Peer> unansweredPeers(Frame.Flush request) {
-        return (settings.replicated() ? membership.liveOrLost() : membership.live())
-                .stream().filter(peer -> answers.getOrDefault(peer, 0L) < request.id()).toList();
+        return membership.liveOrLost().stream()
+                .filter(peer -> answers.getOrDefault(peer, 0L) < request.id())
+                .toList();
     }
 
     private void completeReady() {
         for (Barrier first = barriers.peek(); first != null; first = barriers.peek()) {
             if (!membership.isComplete()
                     || !membership.hasApplied(first.request().revision())
-                    || !unansweredPeers(first.request()).isEmpty()
-                    || (!membership.isLeaving()
-                            && !knownNodes.expectedSoon(shard.now()).isEmpty())) {
-                if (shard.now() < first.deadline()) {
-                    return;
-                }
-                shard.meter().count(Counter.CLUSTER_MOVES_UNHEARD);
-            } else if (!knownNodes.areAllRegistered()) {
-                // A node without replicas may never return, though its disk may hold such messages.
-                shard.meter().count(Counter.CLUSTER_MOVES_UNHEARD);
+                    || !unansweredPeers(first.request()).isEmpty()) {
+                return;
             }
             node.afterAllShards(shard.index(), barriers.remove().done());
         }

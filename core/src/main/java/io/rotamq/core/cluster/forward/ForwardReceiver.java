@@ -2,7 +2,6 @@ package io.rotamq.core.cluster.forward;
 
 import io.rotamq.core.cluster.forward.CreditUpdates.PeerCredit;
 import io.rotamq.core.cluster.membership.Peer;
-import io.rotamq.core.cluster.transfer.TransferLedger;
 import io.rotamq.core.durable.ForwardKey;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.MessageRef;
@@ -19,7 +18,6 @@ import io.rotamq.core.session.Subscription;
 import io.rotamq.core.share.Generations;
 import io.rotamq.core.share.KeyLock;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.DispatchAttempt;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
@@ -111,15 +109,8 @@ public final class ForwardReceiver {
 
                     @Override
                     public void failed() {
-                        if (peer.isReplicated()
-                                ? shard.receipts() != null
-                                : TransferLedger.keepsReceipts(peer)) {
-                            // The sender keeps its copy, and refuses publishes once it has too
-                            // many.
-                            awaitSpace(peer, frame);
-                        } else {
-                            answer(peer, frame.id(), Verdict.UNSTORABLE, 0);
-                        }
+                        // The sender keeps its copy, and refuses publishes once it has too many.
+                        awaitSpace(peer, frame);
                     }
                 });
     }
@@ -263,13 +254,11 @@ public final class ForwardReceiver {
                         frame.group(),
                         frame.member());
         Member member = credit.member;
-        MessageStore messageStore = shard.messageStore();
+
         long since = shard.written();
         MessageRef ref =
-                messageStore != null
-                                && grant.qosOf(message) > 0
-                                && (frame.stored() || member.group().isDurable())
-                        ? messageStore.storeForGroup(message, member.group())
+                grant.qosOf(message) > 0 && (frame.stored() || member.group().isDurable())
+                        ? shard.store().storeForGroup(message, member.group())
                         : null;
         if (frame.stored()) {
             storeReceipt(credit.peer, frame.id(), message);
@@ -299,12 +288,11 @@ public final class ForwardReceiver {
      */
     public void storeReceipt(Peer peer, long frameId, Message message) {
 
-        MessageStore messageStore = shard.messageStore();
-        if (message.qos() == 2 && messageStore != null) {
+        if (message.qos() == 2) {
             long scope = Receipts.scope(peer.name());
             long receipt = ForwardKey.receiptOf(frameId, message.identity());
             receipts.add(scope, receipt, 0);
-            receipts.put(messageStore.journal().record(), scope, receipt, 0);
+            receipts.put(shard.store().journal().record(), scope, receipt, 0);
         }
     }
 

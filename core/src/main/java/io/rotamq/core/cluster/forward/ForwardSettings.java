@@ -6,7 +6,5 @@ package io.rotamq.core.cluster.forward;
  * @param answerTimeout after this time an unanswered message is in doubt
  * @param peerWait how long messages for an unreachable peer are queued
  * @param peerBytes limit on the bytes queued for the non-shared subscribers of one peer
- * @param replicated whether this node's store is replicated
  */
-public record ForwardSettings(
-        long answerTimeout, long peerWait, long peerBytes, boolean replicated) {}
+public record ForwardSettings(long answerTimeout, long peerWait, long peerBytes) {}

@@ -7,7 +7,9 @@ import io.rotamq.core.session.SessionPort;
 import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupOwner;
+import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The operations of one shard that forwarding needs. Called only on that shard. */
@@ -55,5 +57,10 @@ public interface LocalShard extends SessionPort {
 
         /** The commit failed, so the message may not be stored. */
         void failed();
+    }
+
+    /** Every node of a cluster has one. */
+    default MessageStore store() {
+        return Objects.requireNonNull(messageStore());
     }
 }

@@ -2,7 +2,6 @@ package io.rotamq.core.cluster.forward;
 
 import io.rotamq.core.cluster.forward.PendingForward.ToNode;
 import io.rotamq.core.cluster.membership.Peer;
-import io.rotamq.core.cluster.transfer.KnownNodes;
 import io.rotamq.core.durable.ForwardKey;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.link.Carried;
@@ -33,9 +32,8 @@ import org.jspecify.annotations.Nullable;
  * copies are kept until they are answered, within limits of bytes and time, and are resent when the
  * link to the same process comes back. Owned by the publisher's shard.
  *
- * <p>Between nodes with stores, copies for persistent subscribers are stored, at once or as {@link
- * DeferredCopies}, and resent to whichever process has the peer's store. A replicated peer is
- * awaited for as long as it takes, and any other for a day.
+ * <p>Copies for persistent subscribers are stored, at once or as {@link DeferredCopies}, and resent
+ * to whichever process has the peer's store. That is awaited for as long as it takes.
  */
 public final class NonSharedForwarder {
     private static final String UNREACHABLE = "the node cannot be reached";
@@ -113,19 +111,6 @@ public final class NonSharedForwarder {
     /** The number of unanswered copies. */
     public int inFlight() {
         return queues.values().stream().mapToInt(PeerQueue::size).sum();
-    }
-
-    /**
-     * Whether this node may stop. Without replicas, stored copies wait on its disk for a lost peer.
-     */
-    public boolean isHandedOver() {
-        return queues.values().stream()
-                .allMatch(
-                        each ->
-                                each.size() == 0
-                                        || (!settings.replicated()
-                                                && !each.peer.isLive()
-                                                && each.bytes == 0));
     }
 
     /** Runs an action after all earlier copies, or never: the peer repeats its request. */
@@ -224,9 +209,8 @@ public final class NonSharedForwarder {
             sendOnce(peer, queue, message);
             return;
         }
-        MessageStore messageStore = store ? shard.messageStore() : null;
-        if (messageStore != null && !isForgotten(queue, shard.now())) {
-            sendDurable(queue, message, messageStore, fromClient);
+        if (store) {
+            sendDurable(queue, message, shard.store(), fromClient);
             return;
         }
         long now = shard.now();
@@ -249,7 +233,7 @@ public final class NonSharedForwarder {
         copy.incarnation = registered == null ? peer.incarnation() : registered.incarnation();
         queue.bytes += message.size();
         shard.memory().charge(message.size());
-        if (shard.messageStore() != null && message.qos() == 2) {
+        if (message.qos() == 2) {
             enqueue(queue, copy);
             return;
         }
@@ -370,7 +354,7 @@ public final class NonSharedForwarder {
                     sendUnsent(queue);
                 }
                 advance(queue);
-            } else if (peersKnown && !queue.stored.isEmpty() && isGone(queue, now)) {
+            } else if (peersKnown && !queue.stored.isEmpty() && isGone(queue.peer)) {
                 drop(queue, _ -> true, UNREACHABLE);
             } else if (now - queue.downSince >= settings.peerWait()) {
                 dropUnstored(queue);
@@ -378,19 +362,9 @@ public final class NonSharedForwarder {
         }
     }
 
-    /** Whether the peer has handed its sessions over, or is no longer expected. */
-    private boolean isGone(PeerQueue queue, long now) {
-        Peer peer = queue.peer;
-        return isForgotten(queue, now)
-                || (!peer.isReplicated()
-                        && !peer.isLive()
-                        && (settings.replicated() || (peer.hasLeft() && !peer.hasRoutes())));
-    }
-
-    private static boolean isForgotten(PeerQueue queue, long now) {
-        return !queue.up
-                && !queue.peer.isReplicated()
-                && now - queue.downSince >= KnownNodes.FORGET_MILLIS;
+    /** Whether the peer has handed its sessions over, or was removed. */
+    private static boolean isGone(Peer peer) {
+        return !peer.hasStore() && !peer.isLive();
     }
 
     /**

@@ -5,7 +5,6 @@ import io.rotamq.core.cluster.forward.PendingForward.Target;
 import io.rotamq.core.cluster.forward.PendingForward.ToMember;
 import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.cluster.membership.RemoteSession;
-import io.rotamq.core.cluster.transfer.TransferLedger;
 import io.rotamq.core.durable.ForwardKey;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.MessageRef;
@@ -47,14 +46,10 @@ public final class RemoteDeliveries {
     private final RequestIds ids;
     private final PendingRemoteAcks remoteAcks;
     private final long timeout;
-    private final boolean replicated;
     private final InDoubtDeliveries inDoubt;
 
     /** In doubt, and awaited by the later messages of their keys. */
     private final Set<ToMember> resolving = new LinkedHashSet<>();
-
-    /** Overdue ones, without replicas. Their node may never return, so nothing waits for them. */
-    private final Set<ToMember> parked = new LinkedHashSet<>();
 
     private final OrderedForwards ordering;
 
@@ -90,7 +85,7 @@ public final class RemoteDeliveries {
             ForwardSettings settings,
             InDoubtDeliveries inDoubt) {
         this.inDoubt = inDoubt;
-        this.replicated = settings.replicated();
+
         this.shard = shard;
         this.link = link;
         this.ordering = new OrderedForwards(shard);
@@ -110,8 +105,7 @@ public final class RemoteDeliveries {
                                                 + queue.gated.size())
                         .sum()
                 + outcomes.returning().size()
-                + resolving.size()
-                + (int) parked.stream().filter(each -> each.peer.isReachable()).count();
+                + resolving.size();
     }
 
     private PeerQueue queue(Peer peer) {
@@ -131,7 +125,6 @@ public final class RemoteDeliveries {
         boolean claimed = epoch >= 0 && qos > 0;
         long windowEpoch = epoch >= 0 ? epoch : session.window().epoch();
 
-        MessageStore messageStore = shard.messageStore();
         Target target = new Target(member, session, qos, windowEpoch, claimed);
         ToMember delivery =
                 new ToMember(
@@ -140,22 +133,22 @@ public final class RemoteDeliveries {
                         message,
                         lock,
                         // A record of the session that had it would go if that session moves.
-                        messageStore == null ? ref : messageStore.toBacklog(ref),
+                        shard.store().toBacklog(ref),
                         shard.now());
         PeerQueue queue = queue(session.peer());
         if (session.isKeyQueues()) {
             delivery.previousId = ordering.append(member.group(), delivery.id);
         }
         remoteAcks.track(delivery, delivery.sentAt);
-        // The current publish's own batch commits after this record, so it need not wait.
-        delivery.uncommitted = journalQos2(delivery) && (replicated || delivery.remoteAck == null);
-        if (messageStore == null || (isReady(delivery) && queue.gated.isEmpty())) {
+
+        delivery.uncommitted = journalQos2(delivery);
+        if (isReady(delivery) && queue.gated.isEmpty()) {
             transmit(queue, delivery);
             return;
         }
         queue.gated.add(delivery);
         if (delivery.uncommitted) {
-            messageStore
+            shard.store()
                     .journal()
                     .afterCommit(
                             Journal.Action.eitherWay(
@@ -167,7 +160,7 @@ public final class RemoteDeliveries {
     }
 
     private boolean isReady(ToMember delivery) {
-        return !delivery.uncommitted && !(replicated && delivery.awaitsPublish(shard.index()));
+        return !delivery.uncommitted && !delivery.awaitsPublish(shard.index());
     }
 
     public void confirmed() {
@@ -195,51 +188,12 @@ public final class RemoteDeliveries {
             return;
         }
         resolving.add(delivery);
-        inDoubt.resolve(
-                forward,
-                new InDoubtDeliveries.Outcome() {
-                    @Override
-                    public void resolved(boolean accepted) {
-                        shard.later(() -> resolve(delivery, accepted));
-                    }
-
-                    @Override
-                    public void unknown() {
-                        shard.later(() -> giveUp(delivery));
-                    }
-                });
+        inDoubt.resolve(forward, accepted -> shard.later(() -> resolve(delivery, accepted)));
     }
 
     private void resolve(ToMember delivery, boolean accepted) {
-        if (resolving.remove(delivery)) {
-            outcomes.resolved(delivery, accepted);
-        } else {
-            parked.remove(delivery);
-            outcomes.resolvedLate(delivery, accepted);
-        }
-    }
-
-    private void giveUp(ToMember delivery) {
-        if (replicated) {
-            resolve(delivery, true);
-            return;
-        }
-        if (resolving.remove(delivery)) {
-            outcomes.release(delivery);
-        }
-        parked.remove(delivery);
-        outcomes.neverResolved(delivery);
-    }
-
-    /** Not at once, since a node that has only lost its lease answers in a moment. */
-    private void parkOverdue(long now) {
-        for (ToMember delivery : List.copyOf(resolving)) {
-            if (now - delivery.sentAt >= timeout) {
-                resolving.remove(delivery);
-                parked.add(delivery);
-                outcomes.release(delivery);
-            }
-        }
+        resolving.remove(delivery);
+        outcomes.resolved(delivery, accepted);
     }
 
     private void transmit(PeerQueue queue, ToMember delivery) {
@@ -272,14 +226,12 @@ public final class RemoteDeliveries {
      * there is nothing to record.
      */
     private boolean journalQos2(ToMember delivery) {
-        MessageStore messageStore = shard.messageStore();
+        MessageStore messageStore = shard.store();
         MessageRef ref = delivery.ref;
-        if (messageStore == null || ref == null || delivery.qos != 2) {
+        if (ref == null || delivery.qos != 2) {
             return false;
         }
-        if (replicated
-                ? delivery.peer.isReplicated()
-                : TransferLedger.keepsReceipts(delivery.peer)) {
+        if (delivery.peer.hasStore()) {
             delivery.forward =
                     new ForwardKey(
                             delivery.peer.name(),
@@ -289,8 +241,6 @@ public final class RemoteDeliveries {
             messageStore.deleteRecord(ref);
         } else {
             messageStore.markSent(ref);
-        }
-        if (!replicated || delivery.forward == null) {
             shard.flushJournal();
         }
         return true;
@@ -368,9 +318,7 @@ public final class RemoteDeliveries {
     }
 
     public void tick(long now) {
-        if (!replicated && !resolving.isEmpty()) {
-            parkOverdue(now);
-        }
+
         for (PeerQueue queue : queues.values()) {
             Iterator<ToMember> all = queue.recent.values().iterator();
             List<ToMember> late = new ArrayList<>(0);

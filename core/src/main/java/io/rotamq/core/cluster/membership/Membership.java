@@ -155,9 +155,9 @@ public final class Membership {
         return peers.all().stream().filter(Peer::isLive).toList();
     }
 
-    /** The other nodes that are registered or await adoption. */
+    /** The other nodes that are registered, or lost with their stores. */
     public List<Peer> liveOrLost() {
-        return peers.all().stream().filter(peer -> peer.replicated || peer.isLive()).toList();
+        return peers.all().stream().filter(peer -> peer.hasStore || peer.isLive()).toList();
     }
 
     /** The names of the other registered nodes, sorted. */

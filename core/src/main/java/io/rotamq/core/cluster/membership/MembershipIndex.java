@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,19 +37,10 @@ public final class MembershipIndex {
     private final Map<String, Entry> entries = new HashMap<>();
     private final PlaceholderMembers placeholders;
     private final StaleRoutes staleRoutes;
-    private final LostNodes lostNodes;
+    private final Consumer<Entry> lostRoutes;
 
     /** Whether a grace period is running; if not, {@link #tick} skips the monitor. */
     private volatile boolean inGracePeriod;
-
-    /** What the index needs to end the routes of a node that does not come back. */
-    public interface LostNodes {
-        /** Whether the registry names the node for a persistent session. */
-        boolean hasSessions(String node);
-
-        /** Deletes the record unless it has changed. */
-        void delete(Entry record);
-    }
 
     public MembershipIndex(
             String self,
@@ -56,8 +48,8 @@ public final class MembershipIndex {
             Peers peers,
             RemoteRoutes remoteRoutes,
             PlaceholderMembers placeholders,
-            LostNodes lostNodes) {
-        this.lostNodes = lostNodes;
+            Consumer<Entry> lostRoutes) {
+        this.lostRoutes = lostRoutes;
         this.self = self;
         this.placeholders = placeholders;
         this.staleRoutes = new StaleRoutes(grace);
@@ -152,8 +144,8 @@ public final class MembershipIndex {
                 applyAll(peer);
             }
         } else if (key instanceof RegistryKey.OfStore) {
-            if (!peer.replicated) {
-                peer.replicated = true;
+            if (!peer.hasStore) {
+                peer.hasStore = true;
                 applyAll(peer);
             }
         } else {
@@ -164,14 +156,10 @@ public final class MembershipIndex {
     private void apply(Entry entry) {
         switch (RegistryKey.parse(entry.key())) {
             case RegistryKey.OfRoute route
-                    when peers.get(route.node()).isLive()
-                            || isPersistent(route, entry)
-                            || isStored(entry) -> {
+                    when peers.get(route.node()).isLive() || isPersistent(route, entry) -> {
                 staleRoutes.remove(route);
                 remoteRoutes.addRoute(
-                        peers.get(route.node()),
-                        route.filter(),
-                        isPersistent(route, entry) || isStored(entry));
+                        peers.get(route.node()), route.filter(), isPersistent(route, entry));
                 if (!peers.get(route.node()).isLive()) {
                     startGracePeriod(entry);
                 }
@@ -187,25 +175,23 @@ public final class MembershipIndex {
         }
     }
 
-    private static boolean isStored(Entry route) {
-        return route.value().equals(RegistryAnnouncer.STORED_ROUTE);
-    }
-
     private boolean isPersistent(RegistryKey.OfRoute route, Entry entry) {
-        return peers.get(route.node()).replicated
+        return peers.get(route.node()).hasStore
                 && entry.value().equals(RegistryAnnouncer.PERSISTENT_ROUTE)
                 && entries.containsKey(entry.key());
     }
 
-    /** Whether a lost node's records were wiped. Its subscriptions must stay until adoption. */
+    /**
+     * Whether a lost node's records were wiped. Its subscriptions must stay until it is recovered.
+     */
     private boolean isUnrecorded(Peer peer) {
-        return peer.replicated
+        return peer.hasStore
                 && !peer.isLive()
                 && !entries.containsKey(new RegistryKey.OfStore(peer.name()).text());
     }
 
     private void retired(Peer peer) {
-        peer.replicated = false;
+        peer.hasStore = false;
         if (!peer.isLive()) {
             entriesOf(peer).forEach(this::startGracePeriod);
         }
@@ -224,9 +210,7 @@ public final class MembershipIndex {
     /** Whether a record predates its node's registration, or the node has none. */
     private boolean isLeftOver(String key) {
         Entry record = entries.get(key);
-        if (record != null
-                && (record.value().equals(RegistryAnnouncer.PERSISTENT_ROUTE)
-                        || isStored(record))) {
+        if (record != null && record.value().equals(RegistryAnnouncer.PERSISTENT_ROUTE)) {
             return false;
         }
         Entry registration =
@@ -300,17 +284,11 @@ public final class MembershipIndex {
             return;
         }
         placeholders.expire(now, entries);
-        Map<String, Boolean> awaited = new HashMap<>();
         for (RegistryKey.OfRoute route : staleRoutes.removeExpired(now)) {
+            removeRoute(route);
             Entry record = entries.get(route.text());
-            if (record == null || !isStored(record)) {
-                removeRoute(route);
-                continue;
-            }
-            // It ends when the watch shows its record gone. The node may be back by then.
-            staleRoutes.add(route);
-            if (!awaited.computeIfAbsent(route.node(), lostNodes::hasSessions)) {
-                lostNodes.delete(record);
+            if (record != null && !peers.get(route.node()).isLive()) {
+                lostRoutes.accept(record);
             }
         }
         reclaimSlots();

@@ -57,7 +57,7 @@ public final class Peer implements LogSubject {
     volatile int slot = -1;
 
     /** Written by the index. */
-    volatile boolean replicated;
+    volatile boolean hasStore;
 
     /** Its latest registered incarnation. Guarded by the index. */
     long process;
@@ -216,9 +216,9 @@ public final class Peer implements LogSubject {
         }
     }
 
-    /** Whether it has a replicated store that it has not handed over. */
-    public boolean isReplicated() {
-        return replicated;
+    /** Whether it has a store that it has not handed over. */
+    public boolean hasStore() {
+        return hasStore;
     }
 
     /** Whether it is registered, or publishes still match its non-shared subscriptions. */

@@ -32,10 +32,6 @@ final class BacklogMerge {
         return !Objects.equals(offers.put(peer, generation), generation);
     }
 
-    boolean hasHeardFrom(Peer peer) {
-        return offers.containsKey(peer);
-    }
-
     /** Whether the peer has messages, and none of the awaited ones can have earlier ones. */
     boolean isNext(Peer peer, Collection<Peer> awaited) {
         long generation = offers.getOrDefault(peer, Generations.NONE);

@@ -29,19 +29,16 @@ final class DispatchedMessages {
     }
 
     /** Records the messages; false while the hand-over must wait for the commit. */
-    boolean prepareHandOver(boolean replicated) {
+    boolean prepareHandOver() {
         store();
-        // Without replicas, the owner's query could time out while this waits for a stalled disk.
-        return uncommitted == 0 || !replicated;
+        return uncommitted == 0;
     }
 
     /** Writes the record, unless it has them all. */
     private void store() {
-        MessageStore store = shard.messageStore();
+        MessageStore store = shard.store();
         Set<Long> locked = locked();
-        if (store == null
-                || locked.isEmpty()
-                || (record != null && record.messages().containsAll(locked))) {
+        if (locked.isEmpty() || (record != null && record.messages().containsAll(locked))) {
             return;
         }
         long id = record == null ? store.ids().next() : record.id();
@@ -64,9 +61,8 @@ final class DispatchedMessages {
 
     /** The group has ended, or has no key queues any more. */
     void forget() {
-        MessageStore store = shard.messageStore();
-        if (store != null && record != null) {
-            record.delete(store.journal().record());
+        if (record != null) {
+            record.delete(shard.store().journal().record());
         }
     }
 }

@@ -10,7 +10,6 @@ import io.rotamq.core.cluster.membership.RemoteSession;
 import io.rotamq.core.link.Carried;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link;
-import io.rotamq.core.port.Counter;
 import io.rotamq.core.registry.RendezvousHash;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.ClusterKeyLocks;
@@ -29,12 +28,12 @@ import org.jspecify.annotations.Nullable;
  * owner dispatches one message per key at a time, and the other nodes forward their messages to it.
  * Nodes with the same membership view compute the same owner ({@link RendezvousHash}).
  *
- * <p>A new owner queries all other nodes, and dispatches nothing until they have answered. A
- * queried node sends its messages to the new owner, refuses deliveries from the previous owner,
- * hands over its own queued messages, and then reports the keys that its members have locked. So no
- * key is dispatched twice or out of order. The owner may change again at any moment, since {@link
- * BacklogMerge} puts the parts of a backlog together. If an owner crashes, the other nodes still
- * report their locks; its queued messages remain on its disk.
+ * <p>A new owner queries all other nodes, and dispatches nothing until they have answered or lost
+ * their leases. A queried node sends its messages to the new owner, refuses deliveries from the
+ * previous owner, hands over its own queued messages, and then reports the keys that its members
+ * have locked. So no key is dispatched twice or out of order. The owner may change again at any
+ * moment, since {@link BacklogMerge} puts the parts of a backlog together. If an owner crashes, the
+ * other nodes still report their locks; its queued messages remain on its disk.
  *
  * <p>A paged backlog takes long to move, so its node reports the locks early as well. If no other
  * node is awaited, the new owner then dispatches those messages as they arrive, but no newer ones.
@@ -44,9 +43,6 @@ import org.jspecify.annotations.Nullable;
 public final class KeyQueueOwnership {
     /** Interval at which an unanswered query is repeated. */
     private static final long RETRY_MILLIS = 250;
-
-    /** How long a new owner waits for registered nodes that do not answer. */
-    private static final long QUERY_TIMEOUT_MILLIS = 5_000;
 
     /** Interval at which remote key locks are verified, in case an unlock frame was lost. */
     private static final long VERIFY_MILLIS = 5_000;
@@ -234,15 +230,13 @@ public final class KeyQueueOwnership {
         }
     }
 
-    /**
-     * A lost replicated node's messages will be recovered, and newer ones must not overtake them.
-     */
+    /** A lost node's messages will be recovered, and newer ones must not overtake them. */
     private static boolean isAlwaysAwaited(Peer peer, OwnershipState state) {
-        return peer.isReplicated() && state.group.isDurable();
+        return peer.hasStore() && state.group.isDurable();
     }
 
     private void startQuery(OwnershipState state) {
-        state.queryStartedAt = shard.now();
+
         state.reportedLocks.clear();
         state.releasedLocks.clear();
         state.adopted = Map.of();
@@ -384,14 +378,14 @@ public final class KeyQueueOwnership {
         state.remoteOwner = remote;
         pause(state);
         state.group.setKeyOwner(remote.member());
-        startForwarding(state, owner);
+        startForwarding(state);
     }
 
     /** Waits until a crash can no longer put a dispatched message behind those that move. */
-    private void startForwarding(OwnershipState state, Peer owner) {
+    private void startForwarding(OwnershipState state) {
         if (state.paused
                 && !deliveries.hasLockedMessages(state.group)
-                && state.dispatched.prepareHandOver(owner.isReplicated())) {
+                && state.dispatched.prepareHandOver()) {
             resume(state);
         }
     }
@@ -448,36 +442,16 @@ public final class KeyQueueOwnership {
         if (state.group.hasEnded() || !state.group.ordersByKey()) {
             forget(state);
         } else if (state.remoteOwner != null) {
-            startForwarding(state, state.remoteOwner.peer());
+            startForwarding(state);
             reporter.answer(state);
         } else if (state.isQuerying()) {
-            if (now - state.queryStartedAt >= QUERY_TIMEOUT_MILLIS
-                    && state.awaited.stream().noneMatch(peer -> isAlwaysAwaited(peer, state))) {
-                giveUpQuery(state);
-            } else if (now - state.querySentAt >= RETRY_MILLIS) {
+            if (now - state.querySentAt >= RETRY_MILLIS) {
                 sendQuery(state);
             }
         } else if (state.isOwner) {
             receiver.sendCreditUpdates(state);
             verifyLocks(state, now);
         }
-    }
-
-    /** A silent peer must not cost the order of a backlog that another is ready to hand over. */
-    private void giveUpQuery(OwnershipState state) {
-        shard.meter().count(Counter.CLUSTER_LANES_UNHEARD);
-        List<Peer> silent =
-                state.awaited.stream().filter(peer -> !state.merge.hasHeardFrom(peer)).toList();
-        silent.forEach(peer -> state.merge.offered(peer, Generations.NONE));
-        if (!silent.isEmpty() && silent.size() < state.awaited.size()) {
-            silent.forEach(state.awaited::remove);
-            state.queryStartedAt = shard.now();
-            return;
-        }
-        state.awaited.clear();
-        state.sender = null;
-        state.locksToVerify = List.of();
-        applyReports(state);
     }
 
     private void verifyLocks(OwnershipState state, long now) {

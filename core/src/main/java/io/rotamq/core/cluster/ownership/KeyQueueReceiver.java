@@ -18,7 +18,6 @@ import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.ClusterKeyLocks;
 import io.rotamq.core.share.Generations;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.trace.TraceEvent;
 import java.util.List;
@@ -101,10 +100,6 @@ final class KeyQueueReceiver {
             state.peersWithoutCredit.add(peer);
             return;
         }
-        if (place != Place.NEW && state.isUnsettled()) {
-            // The time-out restarts as long as the previous owner's messages keep arriving.
-            state.queryStartedAt = shard.now();
-        }
         queue(place, state, entry);
         shard.afterCommit(
                 since, new AnswerOnCommit(peer, frame.id(), place == Place.NEW ? state : null));
@@ -176,9 +171,8 @@ final class KeyQueueReceiver {
         shard.meter()
                 .tracer()
                 .hop(TraceEvent.Step.RECEIVE, message, peer.name(), group.toString(), null);
-        MessageStore messageStore = shard.messageStore();
-        MessageRef ref =
-                messageStore == null || !stores ? null : messageStore.storeForGroup(message, group);
+
+        MessageRef ref = stores ? shard.store().storeForGroup(message, group) : null;
         if (frame.stored()) {
             receiver.storeReceipt(peer, frame.id(), message);
         }

@@ -41,9 +41,7 @@ final class OwnershipState {
     /** The number of the current query, which identifies stale answers. */
     long round;
 
-    /** When the query was first sent, and last sent. */
-    long queryStartedAt;
-
+    /** When the query was last sent. */
     long querySentAt;
 
     /** By message identity: the key locks that peers reported, and those released meanwhile. */

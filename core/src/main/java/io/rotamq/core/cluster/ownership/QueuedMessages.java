@@ -8,7 +8,6 @@ import io.rotamq.core.link.Frame;
 import io.rotamq.core.registry.RendezvousHash;
 import io.rotamq.core.share.Generations;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.strategy.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,10 +104,8 @@ final class QueuedMessages {
     }
 
     private void store() {
-        MessageStore store = shard.messageStore();
-        if (store != null) {
-            new KeyQueueRecord(group.toString(), whole).put(store.journal().record());
-        }
+
+        new KeyQueueRecord(group.toString(), whole).put(shard.store().journal().record());
     }
 
     /** Whether the rest of the whole backlog is here, as far as {@link #release} has told. */
@@ -137,10 +134,8 @@ final class QueuedMessages {
 
     /** The group has ended, or has no key queues any more. */
     void forget() {
-        MessageStore store = shard.messageStore();
-        if (store != null) {
-            KeyQueueRecord.delete(store.journal().record(), group.toString());
-        }
+
+        KeyQueueRecord.delete(shard.store().journal().record(), group.toString());
     }
 
     /** The message's {@linkplain Frame.Lane#seniority priority} in the key queues. */

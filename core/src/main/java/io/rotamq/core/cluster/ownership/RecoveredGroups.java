@@ -6,6 +6,7 @@ import io.rotamq.core.share.Group;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,26 +14,13 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class RecoveredGroups {
-    /** How long a node that has lost its lease waits for its new registration. */
-    private static final long REGISTRATION_TIMEOUT_MILLIS = 5_000;
-
-    /** What the watch has shown of this process's registration. */
-    private enum Registration {
-        NONE,
-        CURRENT,
-        /** It is gone, and a new one is awaited. */
-        AWAITED,
-        /** It has not come in time, so the node goes on with the view that it has. */
-        OVERDUE
-    }
 
     private final Membership membership;
     private final Map<String, Long> generations = new ConcurrentHashMap<>();
     private volatile Set<String> recovering = Set.of();
 
-    // Changed under the monitor.
-    private volatile Registration registration = Registration.NONE;
-    private long registrationDeadline;
+    /** Whether the watch shows this process's registration. */
+    private final AtomicBoolean registered = new AtomicBoolean();
 
     public RecoveredGroups(Membership membership) {
         this.membership = membership;
@@ -57,36 +45,16 @@ public final class RecoveredGroups {
      * The watch has shown this process's registration, and so every node that could have become an
      * owner without knowing of it. True if that is news. Called on the registry's thread.
      */
-    public synchronized boolean registered() {
-        boolean news = registration != Registration.CURRENT;
-        registration = Registration.CURRENT;
-        return news;
+    public boolean registered() {
+        return !registered.getAndSet(true);
     }
 
     /**
      * The registration is gone. Until the next one, nodes that this one does not know yet may
      * become owners. True if that is news.
      */
-    public synchronized boolean unregistered() {
-        boolean news = registration == Registration.CURRENT;
-        if (news) {
-            registration = Registration.AWAITED;
-            registrationDeadline = 0;
-        }
-        return news;
-    }
-
-    /** Ends the wait for a new registration that is overdue; true if this call has ended it. */
-    public synchronized boolean giveUpRegistration(long now) {
-        if (registration != Registration.AWAITED) {
-            return false;
-        }
-        if (registrationDeadline == 0) {
-            registrationDeadline = now + REGISTRATION_TIMEOUT_MILLIS;
-        } else if (now >= registrationDeadline) {
-            registration = Registration.OVERDUE;
-        }
-        return registration == Registration.OVERDUE;
+    public boolean unregistered() {
+        return registered.getAndSet(false);
     }
 
     /** Whether all recovered messages are in their backlogs. */
@@ -96,10 +64,6 @@ public final class RecoveredGroups {
 
     /** While it is, the group's ownership is not decided and no query is answered. */
     boolean isRecovering(String group) {
-        Registration seen = registration;
-        return seen == Registration.NONE
-                || seen == Registration.AWAITED
-                || !membership.isComplete()
-                || recovering.contains(group);
+        return !registered.get() || !membership.isComplete() || recovering.contains(group);
     }
 }

@@ -1,6 +1,6 @@
 /**
- * What a node without replicas stores about other nodes, so that it deletes nothing that they may
- * lack: the sessions that it has exchanged with them, and which of them may yet return.
+ * What a node with one replica has stored about other nodes: which of them have stores, and the
+ * transfers that the previous release has left unfinished.
  */
 @NullMarked
 package io.rotamq.core.cluster.transfer;

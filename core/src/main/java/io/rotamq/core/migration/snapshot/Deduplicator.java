@@ -37,11 +37,6 @@ public final class Deduplicator {
 
     private SequencedSet<Long> seen = new LinkedHashSet<>();
 
-    /**
-     * Like {@link #direct}, since the latest new subscription; null unless a stale copy may exist.
-     */
-    private @Nullable HighWaterMarks subscribedSince;
-
     /** Whether direct arrivals are remembered. */
     private boolean recording = true;
 
@@ -107,9 +102,7 @@ public final class Deduplicator {
 
     /** Whether a message that arrived directly is to be delivered. */
     public boolean admitsDirect(Message message) {
-        if (subscribedSince != null) {
-            subscribedSince.extend(-message.identity());
-        }
+
         if (over) {
             return true;
         }
@@ -120,21 +113,6 @@ public final class Deduplicator {
         direct.extend(-identity);
         missed |= !recording;
         return message.qos() == 0 || (recording ? admits(message) : !seen.contains(identity));
-    }
-
-    /**
-     * The session has a new non-shared subscription.
-     *
-     * @param replacing whether it replaces one on a silent node. Until that node is back,
-     *     publishers store everything for it too, which it then forwards.
-     */
-    public void subscribed(boolean replacing) {
-        subscribedSince = replacing ? new HighWaterMarks() : null;
-    }
-
-    /** Whether the publisher's node was sending to the present subscriptions by that message. */
-    public boolean isSentDirectly(Message message) {
-        return subscribedSince != null && subscribedSince.covers(-message.identity());
     }
 
     /** Whether a message is not known to have been here. */

@@ -159,16 +159,15 @@ public final class HeldMessages {
     }
 
     /**
-     * A node has forwarded a batch; returns the rank of its messages. An unknown copy comes first,
-     * as that of an owner that is no longer awaited. With replicas it comes last, because it may be
-     * the frozen copy of a failed move, whose messages were held there too.
+     * A node has forwarded a batch; returns the rank of its messages. An unknown copy comes last,
+     * because it may be the frozen copy of a failed move, whose messages were held there too.
      */
-    public int heard(String node, long copy, boolean replicated, long now) {
+    public int heard(String node, long copy, long now) {
         int rank = rankOf(node, copy);
         if (rank >= 0) {
             sources.get(rank).heard = now;
         }
-        return rank < 0 && replicated ? sources.size() : Math.max(rank, 0);
+        return rank < 0 ? sources.size() : rank;
     }
 
     /** Where the copy is not known, the node's oldest open source has to stand for it. */

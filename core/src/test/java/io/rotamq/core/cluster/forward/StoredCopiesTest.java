@@ -5,19 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.ClusterClient;
 import io.rotamq.core.ClusterWorld;
 import io.rotamq.core.cluster.ClusterSettings;
-import io.rotamq.core.cluster.transfer.KnownNodes;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.registry.RegistryAnnouncer;
+import io.rotamq.core.registry.RegistryKey;
+import io.rotamq.mqtt.ReasonCode;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Without replicas, messages for a stored session on another node wait on the publisher's disk. */
+/** With one replica, messages for a stored session on another node wait on the publisher's disk. */
 class StoredCopiesTest {
     private static final long LONG = 3 * ClusterWorld.SETTINGS.peerWait();
 
     private final ClusterWorld world =
-            new ClusterWorld(1, 2, GroupSettings.DEFAULTS, true, "n1", "n2", "n3");
+            new ClusterWorld(1, 2, GroupSettings.DEFAULTS, false, "n1", "n2", "n3");
 
     private ClusterClient client(String node, String id) {
         ClusterClient client = world.box(node).client(1, id);
@@ -79,34 +83,60 @@ class StoredCopiesTest {
     }
 
     @Test
-    void aClientThatHasBegunAnewElsewhereGetsWhatItMissedAndNothingTwice() {
+    void theClientOfADeadNodeIsRefusedUntilThatIsBackWithItsSession() {
         subscriber("n1", "a");
-        subscriber("n1", "stays");
         ClusterClient publisher = client("n3", "p");
         ClusterWorld.Box lost = kill("n1");
         publish(publisher, 1, "missed");
-        world.pass(5_000);
-        ClusterClient back = subscriber("n2", "a");
-        publish(publisher, 1, "direct");
         world.pass(LONG);
-        publish(publisher, 1, "much later");
+
+        ClusterClient refused = client("n2", "a");
+        world.pass(10_000);
+        assertThat(refused.connack.reasonCode()).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
 
         world.restart("n1", lost);
-        world.pass(10_000);
+        world.pass(2_000);
+        ClusterClient back = client("n2", "a");
+        assertThat(back.connack.sessionPresent()).isTrue();
+        assertThat(back.news()).containsExactly("missed");
+    }
 
-        assertThat(back.news()).containsExactly("direct", "much later", "missed");
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theClientOfARemovedNodeGetsANewSession(boolean registryWiped) {
+        subscriber("n1", "a");
+        kill("n1");
+        world.pass(5_000);
+        if (registryWiped) {
+            world.registries.wipe();
+            world.restart("n3", kill("n3"));
+            world.pass(5_000);
+            assertThat(client("n3", "b").connack.reasonCode())
+                    .isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
+        }
+
+        world.remove("n1");
+        world.pass(1_000);
+
+        for (String node : List.of("n2", "n3")) {
+            assertThat(client(node, "a").connack.sessionPresent()).isEqualTo(node.equals("n3"));
+        }
     }
 
     @Test
-    void theRoutesOfALostNodeEndWithItsSessions() {
+    void aRemovedNodeLeavesNoRouteAndNoSessionInTheRegistry() {
         new ClusterClient(world.box("n1").node, 0, "a").connect(100, 10).subscribe("t", 1);
         world.settle();
-        assertThat(world.registries.values()).containsValue("stored=1");
+        assertThat(world.registries.values()).containsValue(RegistryAnnouncer.PERSISTENT_ROUTE);
 
         kill("n1");
+        world.pass(5_000);
+        world.remove("n1");
         world.pass(LONG);
 
-        assertThat(world.registries.values()).doesNotContainValue("stored=1");
+        assertThat(world.registries.values())
+                .doesNotContainKey(new RegistryKey.OfOwner("a").text())
+                .doesNotContainValue(RegistryAnnouncer.PERSISTENT_ROUTE);
     }
 
     @Test
@@ -125,7 +155,7 @@ class StoredCopiesTest {
     }
 
     @Test
-    void afterADayEveryMessageForTheLostNodeIsCounted() {
+    void messagesForALostNodeAreKeptUntilItIsRemovedAndThenCounted() {
         new ClusterClient(world.box("n1").node, 0, "a")
                 .connect(100, 0xFFFF_FFFFL)
                 .subscribe("t", 1);
@@ -134,22 +164,28 @@ class StoredCopiesTest {
         world.pass(LONG);
         publish(publisher, 1, "1");
 
-        world.skip(KnownNodes.FORGET_MILLIS);
+        world.skip(Duration.ofDays(7).toMillis());
         world.pass(LONG);
         publish(publisher, 1, "2");
+        assertThat(world.dropped()).isZero();
+
+        world.remove("n1");
+        world.pass(1_000);
 
         assertThat(world.box("n2").dropped(DropReason.PEER_LOST)).isEqualTo(2);
     }
 
     @Test
-    void aNodeStopsWithoutWaitingForALostOneAndDeliversAfterItsRestart() {
+    void aNodeThatStopsBesideALostOneKeepsItsCopiesAndDeliversAfterItsRestart() {
         subscriber("n1", "a");
         ClusterWorld.Box lost = kill("n1");
         world.pass(5_000);
         publish(client("n2", "p"), 1, "1");
-        ClusterWorld.Box stopped = world.box("n2");
-
-        world.stop("n2");
+        for (int looks = 0; looks < 40; looks++) {
+            assertThat(world.goesOnStopping("n2")).isFalse();
+            world.pass(50);
+        }
+        ClusterWorld.Box stopped = kill("n2");
         world.restart("n1", lost);
         world.restart("n2", stopped);
         world.pass(2_000);

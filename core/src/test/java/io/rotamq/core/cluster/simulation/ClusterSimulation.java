@@ -201,7 +201,10 @@ final class ClusterSimulation {
             empty(host, "unanswered messages", NodeInternals.open(host.node()));
         }
         for (String key : world.registries.values().keySet()) {
-            if (!key.startsWith("n") && !(RegistryKey.parse(key) instanceof RegistryKey.OfStore)) {
+            RegistryKey parsed = RegistryKey.parse(key);
+            if (!(parsed instanceof RegistryKey.OfNode
+                    || parsed instanceof RegistryKey.OfStore
+                    || parsed instanceof RegistryKey.OfMarker)) {
                 throw new AssertionError("in the end the registry has " + key.replace('\0', '/'));
             }
         }

@@ -194,7 +194,7 @@ final class Device {
     }
 
     private boolean mayLoseSession() {
-        return ledger.isFaulty() && (!world.plan.replicated() || expiry == 0);
+        return ledger.isFaulty() && expiry == 0;
     }
 
     void disconnect(long newExpiry) {

@@ -34,7 +34,7 @@ final class Host {
     final long skew;
 
     private final World world;
-    private @Nullable MemoryStore disk;
+    private MemoryStore disk = new MemoryStore(10);
     private @Nullable Run process;
     private boolean paused;
 
@@ -128,7 +128,6 @@ final class Host {
         this.world = world;
         this.name = name;
         this.skew = skew;
-        this.disk = world.plan.durable() ? new MemoryStore(10) : null;
     }
 
     void start(long incarnation) {
@@ -175,8 +174,7 @@ final class Host {
         // A deletion can outlast the process that was about to count it.
         process().pendingCounts.forEach(Runnable::run);
         end();
-        MemoryStore before = disk;
-        disk = before == null ? null : before.crash(stored);
+        disk = disk.crash(stored);
     }
 
     /** The process ends after all was handed over and stored. */
@@ -186,13 +184,10 @@ final class Host {
         for (int i = 0; i < node.shards(); i++) {
             node.shard(i).flush();
         }
-        if (disk != null) {
-            disk.run();
-        }
+        disk.run();
         process().registry.close();
         end();
-        MemoryStore before = disk;
-        disk = before == null ? null : before.crash();
+        disk = disk.crash();
     }
 
     private void end() {
@@ -216,7 +211,7 @@ final class Host {
     }
 
     int queued() {
-        return disk == null ? 0 : disk.queued();
+        return disk.queued();
     }
 
     long dropped(DropReason reason) {
@@ -259,7 +254,7 @@ final class Host {
     }
 
     boolean store() {
-        return isWorking() && !stalled && disk != null && disk.step();
+        return isWorking() && !stalled && disk.step();
     }
 
     void tick() {
@@ -285,9 +280,7 @@ final class Host {
                         Store.Kind.BACKLOG,
                         Store.Kind.LOG,
                         Store.Kind.MESSAGE)) {
-            if (disk != null) {
-                disk.forEach(kind, (_, _) -> entries[0]++);
-            }
+            disk.forEach(kind, (_, _) -> entries[0]++);
         }
         return entries[0];
     }

@@ -64,19 +64,11 @@ final class KeyOrder {
         return mayBeLate(delivery) || delivery.message().stranded;
     }
 
-    /**
-     * A repeat may be late if the outcome of its first delivery is unknown. Any delivery may be if
-     * it was on a lost node without replicas, or if a new owner of the queues has given up on a
-     * node.
-     */
+    /** A repeat may be late if the outcome of its first delivery is unknown. */
     private boolean mayBeLate(Delivery delivery) {
         Message message = delivery.message();
-        if (delivery.repeat()
-                && (message.stranded || message.hasSeen(world, Counter.CLUSTER_UNCERTAIN))) {
-            return true;
-        }
-        return (message.stranded && !world.plan.replicated())
-                || message.hasSeen(world, Counter.CLUSTER_LANES_UNHEARD);
+        return delivery.repeat()
+                && (message.stranded || message.hasSeen(world, Counter.CLUSTER_UNCERTAIN));
     }
 
     void acknowledged(SimConnection on, int packetId) {

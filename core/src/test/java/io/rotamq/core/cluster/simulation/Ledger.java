@@ -1,6 +1,5 @@
 package io.rotamq.core.cluster.simulation;
 
-import io.rotamq.core.NodeInternals;
 import io.rotamq.core.cluster.simulation.Messages.Due;
 import io.rotamq.core.cluster.simulation.Messages.Message;
 import io.rotamq.core.cluster.simulation.Messages.Reception;
@@ -15,7 +14,6 @@ import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.Pubrec;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,13 +26,6 @@ import org.jspecify.annotations.Nullable;
  * the cluster is quiescent, for all that was published since it last was.
  */
 final class Ledger implements ClientObserver, NodeObserver {
-    /** Why a group may lose what was acknowledged to its publisher. */
-    private static final Set<DropReason> OF_GROUPS =
-            EnumSet.of(DropReason.GROUP_ENDED, DropReason.QOS2_SESSION_ENDED, DropReason.UNCERTAIN);
-
-    /** Why a plain subscription of a session that lasts may, and only if something went wrong. */
-    private static final Set<DropReason> OF_SESSIONS =
-            EnumSet.of(DropReason.PEER_LOST, DropReason.UNCERTAIN, DropReason.SESSION_ENDED);
 
     private final OrderChecker order;
 
@@ -45,24 +36,14 @@ final class Ledger implements ClientObserver, NodeObserver {
     /** Sessions as they were at the last quiescence, and where. */
     private final Map<Device, Integer> settled = new HashMap<>();
 
-    private final Map<Device, Integer> moves = new HashMap<>();
     private boolean faulty = true;
     private boolean mixed;
 
     /** Others forgot what a node subscribes to: what they publish meanwhile is not for it. */
     private boolean excluded;
 
-    /** A process without a store was killed: nobody can count what it had. */
-    private boolean erased;
-
-    private long groupDrops;
     private long endedExchanges;
-    private long sessionDrops;
     private long uncertain;
-    private long unheard;
-
-    /** Messages that a crash may have taken with it. */
-    private long crashed;
 
     long receptions;
 
@@ -134,10 +115,7 @@ final class Ledger implements ClientObserver, NodeObserver {
 
     @Override
     public void connected(Device device, boolean present, boolean mayBeNew) {
-        if (!present
-                && device.generation > 0
-                && !mayBeNew
-                && (!faulty || world.plan.replicated())) {
+        if (!present && device.generation > 0 && !mayBeNew) {
             throw violation("%s has lost its session".formatted(device));
         }
         if (present && device.generation == 0 && !mayBeNew) {
@@ -256,23 +234,11 @@ final class Ledger implements ClientObserver, NodeObserver {
                         if (device.subscribed.contains(identifier)
                                 && wanted.qos() > 0
                                 && wanted.matches(message.topic)
-                                && device.expiry > 0
-                                && isKnown(wanted, message, open.host)) {
+                                && device.expiry > 0) {
                             message.dues.add(new Due(device, generation, wanted));
                         }
                     });
         }
-    }
-
-    /**
-     * Without stores, plain routes are leased; a persistent member's group is owed messages
-     * whatever happens.
-     */
-    private boolean isKnown(Device.Wanted wanted, Message message, Host at) {
-        return world.plan.durable()
-                || !excluded
-                || wanted.isShared()
-                || NodeInternals.peers(at.node(), message.topic) == world.plan.nodes() - 1;
     }
 
     // ---- what happens to nodes
@@ -281,13 +247,11 @@ final class Ledger implements ClientObserver, NodeObserver {
     void killed(Host host) {
         faulty = true;
         order.lost(host.name);
-        erased |= !world.plan.durable();
-        crashed += NodeInternals.open(host.node());
+
         for (Message message : messages.all()) {
             // Its publisher may have to repeat it, though it has crossed to other nodes.
             message.crashed |= message.host == host || message.senders.contains(host.name);
-            message.repeated |=
-                    message.host == host && !message.acknowledged && !world.plan.replicated();
+
             for (Reception reception : message.receptions) {
                 if (reception.host == host) {
                     reception.crashed = true;
@@ -298,18 +262,6 @@ final class Ledger implements ClientObserver, NodeObserver {
 
     // ---- at quiescence
 
-    private long drops(Set<DropReason> reasons) {
-        long sum = 0;
-        for (DropReason reason : reasons) {
-            // With stores, receipts decide every doubt.
-            sum +=
-                    reason == DropReason.UNCERTAIN && world.plan.durable()
-                            ? 0
-                            : world.dropped(reason);
-        }
-        return sum;
-    }
-
     /** From now on what is published is owed to the sessions that there are. */
     void begin() {
         messages.forget();
@@ -319,17 +271,13 @@ final class Ledger implements ClientObserver, NodeObserver {
             if (device.isEstablished()) {
                 settled.put(device, device.generation);
             }
-            moves.put(device, device.moves);
         }
         faulty = !world.plan.isTimely();
         excluded = false;
-        erased = false;
-        groupDrops = drops(OF_GROUPS);
+
         endedExchanges = world.dropped(DropReason.QOS2_SESSION_ENDED);
-        sessionDrops = drops(OF_SESSIONS);
+
         uncertain = world.total(Counter.CLUSTER_UNCERTAIN);
-        unheard = world.total(Counter.CLUSTER_MOVES_UNHEARD);
-        crashed = 0;
     }
 
     /** All that was published is settled. */
@@ -346,26 +294,13 @@ final class Ledger implements ClientObserver, NodeObserver {
             lookForMissing(message, ofGroups, ofSessions);
             lookForDuplicates(message, duplicated);
         }
-        if (world.plan.replicated()) {
-            // MQTT itself forbids redelivering QoS 2 that a session had when its client ended it.
-            account(
-                    "groups at QoS 1",
-                    ofGroups.stream().filter(each -> each.contains("/1 to ")).toList(),
-                    0);
-            account(
-                    "groups",
-                    ofGroups,
-                    world.dropped(DropReason.QOS2_SESSION_ENDED) - endedExchanges);
-            account("sessions", ofSessions, 0);
-        } else {
-            account("groups", ofGroups, drops(OF_GROUPS) - groupDrops);
-            account(
-                    "sessions",
-                    ofSessions,
-                    faulty && !world.plan.durable()
-                            ? drops(OF_SESSIONS) - sessionDrops + crashed
-                            : 0);
-        }
+        // MQTT itself forbids redelivering QoS 2 that a session had when its client ended it.
+        account(
+                "groups at QoS 1",
+                ofGroups.stream().filter(each -> each.contains("/1 to ")).toList(),
+                0);
+        account("groups", ofGroups, world.dropped(DropReason.QOS2_SESSION_ENDED) - endedExchanges);
+        account("sessions", ofSessions, 0);
         if (duplicated.size() > doubtful) {
             throw violation(
                     "%d are duplicated, %d were uncertain: %s"
@@ -413,10 +348,10 @@ final class Ledger implements ClientObserver, NodeObserver {
             Device device = due.device();
             if (due.subscription().isShared()) {
                 // A group of which all sessions ended may have ended.
-                if (device.generation == due.generation() && !erased) {
+                if (device.generation == due.generation()) {
                     groups.add(due.subscription().filter());
                 }
-            } else if (!has(message, device) && !isExcused(due)) {
+            } else if (!has(message, device) && device.generation == due.generation()) {
                 lost.add(device.id);
             }
         }
@@ -433,19 +368,6 @@ final class Ledger implements ClientObserver, NodeObserver {
     private static boolean has(Message message, Device device) {
         return message.receptions.stream()
                 .anyMatch(each -> each.device == device && each.group.isEmpty());
-    }
-
-    /** A session that moved while nodes could not agree, or is lost with its node. */
-    private boolean isExcused(Due due) {
-        Device device = due.device();
-        boolean moved = device.moves > moves.getOrDefault(device, 0);
-        return device.generation != due.generation()
-                || (excluded
-                        && !world.plan.replicated()
-                        && (!world.plan.durable()
-                                || world.total(Counter.CLUSTER_MOVES_UNHEARD) > unheard)
-                        && (moved || world.plan.faults().contains(Plan.Fault.STOP)))
-                || erased;
     }
 
     /** Given to another although the one who had it acknowledged it. */

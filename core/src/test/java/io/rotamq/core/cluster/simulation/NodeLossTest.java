@@ -38,4 +38,15 @@ class NodeLossTest {
     void publishesTheWillOfAClientThatWasAcceptedAfterALongWait() {
         assertThat(SeedRunner.run(Plan.replicated(1530), 500)).isPositive();
     }
+
+    @Test
+    void keepsTheOrderOfMessagesAroundAnAdoption() {
+        assertThat(SeedRunner.run(Plan.replicated(9170), 500)).isPositive();
+    }
+
+    @Test
+    void aSeedRepeatsExactly() {
+        assertThat(SeedRunner.trace(Plan.replicated(1297), 500))
+                .isEqualTo(SeedRunner.trace(Plan.replicated(1297), 500));
+    }
 }

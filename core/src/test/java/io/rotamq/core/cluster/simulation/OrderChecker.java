@@ -18,10 +18,7 @@ import java.util.Set;
  */
 final class OrderChecker {
     private static final List<Counter> COUNTERS =
-            List.of(
-                    Counter.CLUSTER_UNCERTAIN,
-                    Counter.CLUSTER_LANES_UNHEARD,
-                    Counter.CLUSTER_MOVES_UNHEARD);
+            List.of(Counter.CLUSTER_UNCERTAIN, Counter.CLUSTER_MOVES_UNHEARD);
 
     private final World world;
     private final Messages messages;

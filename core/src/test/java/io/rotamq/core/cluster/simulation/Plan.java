@@ -11,16 +11,15 @@ import java.util.Set;
 /**
  * The world that a seed draws.
  *
- * @param durable whether the nodes have stores
  * @param prompt whether what is on its way arrives before much time passes
  * @param faults what may go wrong
+ * @param replicated whether the nodes have three replicas, so that they can adopt each other
  * @param roaming whether it runs a {@link RoamingWorkload} and not a {@link MixedWorkload}
  */
 record Plan(
         long seed,
         int nodes,
         int shards,
-        boolean durable,
         boolean prompt,
         Set<Fault> faults,
         GroupSettings group,
@@ -70,16 +69,18 @@ record Plan(
                         : STRATEGIES[random.nextInt(STRATEGIES.length)];
         GroupSettings group =
                 group(strategy, random.nextInt(3) == 0 ? OfflineMembers.KEEP : OfflineMembers.SKIP);
+        int nodes = 2 + random.nextInt(3);
+        int shards = 1 + random.nextInt(2);
+        boolean replicated = random.nextInt(3) > 0;
         return new Plan(
                 seed,
-                2 + random.nextInt(3),
-                1 + random.nextInt(2),
-                random.nextInt(3) > 0,
+                nodes,
+                shards,
                 !faulty || random.nextBoolean(),
                 faults,
                 group,
                 random.nextInt(4) == 0 ? 4 : 1_000,
-                false,
+                replicated,
                 false);
     }
 
@@ -95,7 +96,6 @@ record Plan(
                 seed,
                 Math.max(3, plain.nodes),
                 plain.shards,
-                true,
                 plain.prompt,
                 faults,
                 plain.group,
@@ -104,7 +104,7 @@ record Plan(
                 false);
     }
 
-    /** Three or four nodes with stores, with or without replicas, whose clients move. */
+    /** Three or four nodes, most often with replicas, whose clients move. */
     static Plan roaming(long seed) {
         Random random = new Random(~seed * 0x9E37_79B9_7F4A_7C15L);
         Set<Fault> faults = EnumSet.noneOf(Fault.class);
@@ -118,11 +118,10 @@ record Plan(
                 3 + random.nextInt(2),
                 1 + random.nextInt(2),
                 true,
-                true,
                 faults,
                 group(StrategyName.KEY_SHARED, OfflineMembers.SKIP),
                 1_000,
-                random.nextInt(3) == 0,
+                random.nextInt(3) < 2,
                 true);
     }
 

@@ -188,7 +188,7 @@ final class RetainedChecker implements Checker, ClientObserver, NodeObserver {
                     for (Change change : all) {
                         boolean known =
                                 elsewhere != null && elsewhere.compareTo(change.version) >= 0;
-                        change.sure &= known || (world.plan.durable() && change.isStored());
+                        change.sure &= known || change.isStored();
                     }
                 });
     }

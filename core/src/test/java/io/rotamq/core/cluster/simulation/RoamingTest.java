@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@link SeveralNodesTest} with a {@link RoamingWorkload}; it takes the same options. */
 class RoamingTest {
@@ -24,5 +26,12 @@ class RoamingTest {
                         .map(seed -> SeedRunner.run(Plan.roaming(seed), STEPS))
                         .sum();
         assertThat(receptions).isGreaterThan(SEEDS);
+    }
+
+    /** Each of these has once had a message out of order, or a late will. */
+    @ParameterizedTest
+    @ValueSource(longs = {60, 942, 1123, 4259})
+    void keepsThatOrderUnderRareFaults(long seed) {
+        assertThat(SeedRunner.run(Plan.roaming(seed), 500)).isPositive();
     }
 }

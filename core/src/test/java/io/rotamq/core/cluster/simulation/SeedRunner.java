@@ -23,6 +23,13 @@ final class SeedRunner {
         }
     }
 
+    /** All events of a run, without the addresses of objects. */
+    static List<String> trace(Plan plan, int steps) {
+        List<String> log = new ArrayList<>();
+        run(plan, steps, log);
+        return log.stream().map(line -> line.replaceAll("@\\p{XDigit}+", "")).toList();
+    }
+
     private static long run(Plan plan, int steps, @Nullable List<String> log) {
         ClusterSimulation simulation = new ClusterSimulation(plan, log);
         simulation.run(steps);

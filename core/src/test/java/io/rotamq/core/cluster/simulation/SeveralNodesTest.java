@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Several nodes under seeds (docs/internals/simulation.md). A failure names its seed; {@code
@@ -42,5 +44,12 @@ class SeveralNodesTest {
     @Test
     void publishesTheWillOfARecordWhoseCopyIsGivenUp() {
         assertThat(SeedRunner.run(Plan.of(745), 500)).isPositive();
+    }
+
+    /** Each of these has once broken a key's order. */
+    @ParameterizedTest
+    @ValueSource(longs = {14_748, 17_148, 23_656})
+    void keepsEachKeysOrderWhileLeasesAreLost(long seed) {
+        assertThat(SeedRunner.run(Plan.of(seed), 500)).isPositive();
     }
 }
