@@ -1,5 +1,6 @@
 package io.rotamq.core;
 
+import java.util.function.LongSupplier;
 import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.cluster.ClusterSnapshot;
@@ -34,18 +35,22 @@ public final class NodeInternals {
         return open;
     }
 
+    /** A count that waits for a commit, and how much work its store had been given before. */
+    public record PendingCount(Runnable count, long position) {}
+
     /** From now on, holds the counts of drops that wait for the commit of their deletions. */
-    public static List<Runnable> watchPendingCounts(Node node) {
-        List<Runnable> pending = new ArrayList<>();
+    public static List<PendingCount> watchPendingCounts(Node node, LongSupplier position) {
+        List<PendingCount> pending = new ArrayList<>();
         for (int i = 0; i < node.shards(); i++) {
             Shard shard = node.shard(i);
             shard.meter()
                     .awaitCommitsWith(
                             count -> {
-                                pending.add(count);
+                                PendingCount waiting = new PendingCount(count, position.getAsLong());
+                                pending.add(waiting);
                                 Runnable committed =
                                         () -> {
-                                            pending.remove(count);
+                                            pending.remove(waiting);
                                             count.run();
                                         };
                                 shard.storage().afterCommit(Journal.Action.eitherWay(committed));

@@ -37,6 +37,7 @@ final class Host {
     private MemoryStore disk = new MemoryStore(10);
     private @Nullable Run process;
     private boolean paused;
+private long diskSteps;
 
     /** Whether its disk commits nothing. */
     boolean stalled;
@@ -58,7 +59,7 @@ final class Host {
         final long born = world.now();
         final SimRegistry registry;
         final Node node;
-        final List<Runnable> pendingCounts;
+        final List<NodeInternals.PendingCount> pendingCounts;
         final BitSet awake = new BitSet();
 
         Run(long incarnation) {
@@ -110,7 +111,7 @@ final class Host {
                                     : others.replicated(
                                             fencing.registry(),
                                             adopter == null ? "" : adopter.name));
-            pendingCounts = plan.replicated() ? NodeInternals.watchPendingCounts(node) : List.of();
+            pendingCounts = plan.replicated() ? NodeInternals.watchPendingCounts(node, () -> diskSteps + disk.queued()) : List.of();
         }
 
         @Override
@@ -171,8 +172,9 @@ final class Host {
     /** The process ends without a word; some of what it wanted to store is stored. */
     void kill(int stored) {
         process().registry.kill();
-        // A deletion can outlast the process that was about to count it.
-        process().pendingCounts.forEach(Runnable::run);
+        // No process can count a deletion in the instant of its commit. One that the disk has not
+// got to does not happen, and excuses nothing.
+process().pendingCounts.stream().filter(each -> each.position() <= diskSteps + stored).forEach(each -> each.count().run());
         end();
         disk = disk.crash(stored);
     }
@@ -254,7 +256,9 @@ final class Host {
     }
 
     boolean store() {
-        return isWorking() && !stalled && disk.step();
+        boolean stepped = isWorking() && !stalled && disk.step();
+diskSteps += stepped ? 1 : 0;
+return stepped;
     }
 
     void tick() {
