@@ -1,5 +1,11 @@
 package io.rotamq.server.backup;
 
+import io.rotamq.storage.Sync;
+import io.rotamq.storage.StorageSettings;
+import io.rotamq.storage.RocksDbStore;
+import io.rotamq.core.port.Store;
+import io.rotamq.core.cluster.transfer.KnownNodes;
+import java.util.concurrent.CompletableFuture;
 import io.rotamq.config.settings.ClusterSettings;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.formats.address.Peer;
@@ -148,6 +154,7 @@ public final class Restore {
             requirePlaceFor(others, restored);
         }
         restored.keepOnlyStoreOf(node, !isStandalone());
+forgetOtherNodes();
         contents.add(node.isEmpty() ? "the store of one node" : storesOf(List.of(node)));
         if (!others.isEmpty()) {
             warnings.add(
@@ -159,7 +166,30 @@ public final class Restore {
         }
     }
 
-    private String storeForThisNode(RestoredDirectory restored) {
+    /** The node would otherwise wait for the nodes of the backup, under the names that they had. */
+private void forgetOtherNodes() {
+    CompletableFuture<Store.@Nullable Failure> outcome = new CompletableFuture<>();
+    try (RocksDbStore store = RocksDbStore.open(StorageSettings.of(target, Sync.COMMIT))) {
+        store.write(KnownNodes.deletion(),
+                new Store.Commit() {
+                    @Override
+                    public void committed() {
+                        outcome.complete(null);
+                    }
+
+                    @Override
+                    public void failed(Store.Failure failure) {
+                        outcome.complete(failure);
+                    }
+                });
+    }
+    Store.Failure failure = outcome.join();
+    if (failure != null) {
+        throw new StoreException("cannot write to " + target + ": " + failure.message());
+    }
+}
+
+private String storeForThisNode(RestoredDirectory restored) {
         return cluster != null && cluster.enabled() && restored.hasStoreOf(cluster.node())
                 ? cluster.node()
                 : restored.owner();

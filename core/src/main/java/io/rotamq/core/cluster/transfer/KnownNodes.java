@@ -1,5 +1,6 @@
 package io.rotamq.core.cluster.transfer;
 
+import io.rotamq.core.port.Batch;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.port.Store.Kind;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +30,14 @@ public final class KnownNodes {
         }
     }
 
-    public synchronized Set<String> names() {
+    /** Deletes the names from a store that begins another cluster, whose nodes may have others. */
+public static Batch deletion() {
+    // The character after the prefix's last.
+    String end = PREFIX.substring(0, PREFIX.length() - 1) + '0';
+    return new Batch().deleteRange(Kind.META, PREFIX.getBytes(StandardCharsets.UTF_8), end.getBytes(StandardCharsets.UTF_8)).essential();
+}
+
+public synchronized Set<String> names() {
         return obsolete ? Set.of() : new TreeSet<>(names);
     }
 
