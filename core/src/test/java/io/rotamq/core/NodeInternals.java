@@ -1,6 +1,5 @@
 package io.rotamq.core;
 
-import java.util.function.LongSupplier;
 import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.cluster.ClusterSnapshot;
@@ -18,6 +17,7 @@ import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +46,8 @@ public final class NodeInternals {
             shard.meter()
                     .awaitCommitsWith(
                             count -> {
-                                PendingCount waiting = new PendingCount(count, position.getAsLong());
+                                PendingCount waiting =
+                                        new PendingCount(count, position.getAsLong());
                                 pending.add(waiting);
                                 Runnable committed =
                                         () -> {

@@ -1,18 +1,17 @@
 package io.rotamq.server.backup;
 
-import io.rotamq.storage.Sync;
-import io.rotamq.storage.StorageSettings;
-import io.rotamq.storage.RocksDbStore;
-import io.rotamq.core.port.Store;
-import io.rotamq.core.cluster.transfer.KnownNodes;
-import java.util.concurrent.CompletableFuture;
 import io.rotamq.config.settings.ClusterSettings;
+import io.rotamq.core.cluster.transfer.KnownNodes;
+import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.formats.address.Peer;
 import io.rotamq.replication.DataDirectory;
 import io.rotamq.replication.DirectoryRestore;
 import io.rotamq.replication.RestoredDirectory;
 import io.rotamq.storage.Backup;
+import io.rotamq.storage.RocksDbStore;
+import io.rotamq.storage.StorageSettings;
+import io.rotamq.storage.Sync;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +20,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -154,7 +154,7 @@ public final class Restore {
             requirePlaceFor(others, restored);
         }
         restored.keepOnlyStoreOf(node, !isStandalone());
-forgetOtherNodes();
+        forgetOtherNodes();
         contents.add(node.isEmpty() ? "the store of one node" : storesOf(List.of(node)));
         if (!others.isEmpty()) {
             warnings.add(
@@ -167,29 +167,30 @@ forgetOtherNodes();
     }
 
     /** The node would otherwise wait for the nodes of the backup, under the names that they had. */
-private void forgetOtherNodes() {
-    CompletableFuture<Store.@Nullable Failure> outcome = new CompletableFuture<>();
-    try (RocksDbStore store = RocksDbStore.open(StorageSettings.of(target, Sync.COMMIT))) {
-        store.write(KnownNodes.deletion(),
-                new Store.Commit() {
-                    @Override
-                    public void committed() {
-                        outcome.complete(null);
-                    }
+    private void forgetOtherNodes() {
+        CompletableFuture<Store.@Nullable Failure> outcome = new CompletableFuture<>();
+        try (RocksDbStore store = RocksDbStore.open(StorageSettings.of(target, Sync.COMMIT))) {
+            store.write(
+                    KnownNodes.deletion(),
+                    new Store.Commit() {
+                        @Override
+                        public void committed() {
+                            outcome.complete(null);
+                        }
 
-                    @Override
-                    public void failed(Store.Failure failure) {
-                        outcome.complete(failure);
-                    }
-                });
+                        @Override
+                        public void failed(Store.Failure failure) {
+                            outcome.complete(failure);
+                        }
+                    });
+        }
+        Store.Failure failure = outcome.join();
+        if (failure != null) {
+            throw new StoreException("cannot write to " + target + ": " + failure.message());
+        }
     }
-    Store.Failure failure = outcome.join();
-    if (failure != null) {
-        throw new StoreException("cannot write to " + target + ": " + failure.message());
-    }
-}
 
-private String storeForThisNode(RestoredDirectory restored) {
+    private String storeForThisNode(RestoredDirectory restored) {
         return cluster != null && cluster.enabled() && restored.hasStoreOf(cluster.node())
                 ? cluster.node()
                 : restored.owner();

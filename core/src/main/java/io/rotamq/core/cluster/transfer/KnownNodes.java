@@ -1,7 +1,7 @@
 package io.rotamq.core.cluster.transfer;
 
-import io.rotamq.core.port.Batch;
 import io.rotamq.core.durable.Journal;
+import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -31,13 +31,18 @@ public final class KnownNodes {
     }
 
     /** Deletes the names from a store that begins another cluster, whose nodes may have others. */
-public static Batch deletion() {
-    // The character after the prefix's last.
-    String end = PREFIX.substring(0, PREFIX.length() - 1) + '0';
-    return new Batch().deleteRange(Kind.META, PREFIX.getBytes(StandardCharsets.UTF_8), end.getBytes(StandardCharsets.UTF_8)).essential();
-}
+    public static Batch deletion() {
+        // The character after the prefix's last.
+        String end = PREFIX.substring(0, PREFIX.length() - 1) + '0';
+        return new Batch()
+                .deleteRange(
+                        Kind.META,
+                        PREFIX.getBytes(StandardCharsets.UTF_8),
+                        end.getBytes(StandardCharsets.UTF_8))
+                .essential();
+    }
 
-public synchronized Set<String> names() {
+    public synchronized Set<String> names() {
         return obsolete ? Set.of() : new TreeSet<>(names);
     }
 

@@ -37,7 +37,7 @@ final class Host {
     private MemoryStore disk = new MemoryStore(10);
     private @Nullable Run process;
     private boolean paused;
-private long diskSteps;
+    private long diskSteps;
 
     /** Whether its disk commits nothing. */
     boolean stalled;
@@ -111,7 +111,11 @@ private long diskSteps;
                                     : others.replicated(
                                             fencing.registry(),
                                             adopter == null ? "" : adopter.name));
-            pendingCounts = plan.replicated() ? NodeInternals.watchPendingCounts(node, () -> diskSteps + disk.queued()) : List.of();
+            pendingCounts =
+                    plan.replicated()
+                            ? NodeInternals.watchPendingCounts(
+                                    node, () -> diskSteps + disk.queued())
+                            : List.of();
         }
 
         @Override
@@ -173,8 +177,10 @@ private long diskSteps;
     void kill(int stored) {
         process().registry.kill();
         // No process can count a deletion in the instant of its commit. One that the disk has not
-// got to does not happen, and excuses nothing.
-process().pendingCounts.stream().filter(each -> each.position() <= diskSteps + stored).forEach(each -> each.count().run());
+        // got to does not happen, and excuses nothing.
+        process().pendingCounts.stream()
+                .filter(each -> each.position() <= diskSteps + stored)
+                .forEach(each -> each.count().run());
         end();
         disk = disk.crash(stored);
     }
@@ -257,8 +263,8 @@ process().pendingCounts.stream().filter(each -> each.position() <= diskSteps + s
 
     boolean store() {
         boolean stepped = isWorking() && !stalled && disk.step();
-diskSteps += stepped ? 1 : 0;
-return stepped;
+        diskSteps += stepped ? 1 : 0;
+        return stepped;
     }
 
     void tick() {

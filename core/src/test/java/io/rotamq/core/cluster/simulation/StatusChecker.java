@@ -167,13 +167,18 @@ final class StatusChecker implements Checker, ClientObserver, NodeObserver {
         }
     }
 
-    /** Until such a node is back, no other can learn of the will, by the registry or by a link. Only the client of a clean session is served elsewhere meanwhile. */
+    /**
+     * Until such a node is back, no other can learn of the will, by the registry or by a link. Only
+     * the client of a clean session is served elsewhere meanwhile.
+     */
     @Override
     public void accepted(SimConnection open) {
         Status status = status(open.device);
         Integer will = status.wills.remove(open);
         String registration = new RegistryKey.OfNode(open.host.name).text();
-        if (will != null && open.device.expiry == 0 && !world.registries.values().containsKey(registration)) {
+        if (will != null
+                && open.device.expiry == 0
+                && !world.registries.values().containsKey(registration)) {
             status.unrecorded.add(will);
             forgetRecorded(open.device);
         }
