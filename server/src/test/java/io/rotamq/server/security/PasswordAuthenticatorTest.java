@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.access.LoginGrant;
 import io.rotamq.core.port.Authenticator.Result;
 import io.rotamq.core.port.ConnectionInfo;
+import io.rotamq.core.port.LoginRemedy;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ConnectProperties;
 import io.rotamq.mqtt.ProtocolVersion;
@@ -54,7 +55,8 @@ class PasswordAuthenticatorTest {
                         .isEqualTo(
                                 new Result.Refused(
                                         ReasonCode.BAD_USER_NAME_OR_PASSWORD,
-                                        "unknown user name or wrong password"));
+                                        "unknown user name or wrong password",
+                                        LoginRemedy.PASSWORD));
             }
         }
     }
@@ -65,7 +67,10 @@ class PasswordAuthenticatorTest {
         assertThat(result(null, true, connect("alice", "x"), PLAIN)).isEqualTo(Result.ACCEPTED);
         assertThat(result(users, false, connect(null, null), PLAIN))
                 .isEqualTo(
-                        new Result.Refused(ReasonCode.NOT_AUTHORIZED, "a user name is required"));
+                        new Result.Refused(
+                                ReasonCode.NOT_AUTHORIZED,
+                                "a user name is required",
+                                LoginRemedy.NO_USER));
     }
 
     @Test
