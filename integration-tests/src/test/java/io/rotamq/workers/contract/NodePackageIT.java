@@ -3,6 +3,10 @@ package io.rotamq.workers.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.testkit.BrokerProcess;
+import io.rotamq.testkit.ConnectPacket;
+import io.rotamq.testkit.Property;
+import io.rotamq.testkit.PublishPacket;
+import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.TestCluster;
 import io.rotamq.testkit.process.Child;
 import io.rotamq.testkit.process.Commands;
@@ -145,6 +149,26 @@ class NodePackageIT {
 
         worker.assertExits(0, "stopped: 1 done, 0 retried, 0 dead, 0 abandoned");
         assertThat(worker.process.output()).containsOnlyOnce("working on");
+    }
+
+    @Test
+    void repeatsALostReplyAndOutlivesATakeoverByItsOwnLateConnect() throws IOException {
+        create("--lease=30s");
+        try (RawClient asker = RawClient.connect(broker.port())) {
+            asker.connect(ConnectPacket.v5("asker"));
+            asker.subscribe("replies/node", 1);
+            asker.publish(
+                    PublishPacket.of(group.name + "/a", "question")
+                            .qos(1, 1)
+                            .with(Property.RESPONSE_TOPIC, "replies/node"));
+            Path script = WorkerPackages.installNode(directory).resolve("test/late-connect.js");
+
+            String output = node(script, group.name, broker.port()).awaitExit();
+
+            assertThat(output).containsIgnoringCase("taken over").contains("stopped: 1 done");
+            assertThat(asker.receive().text()).isEqualTo("the answer");
+        }
+        group.awaitEmpty();
     }
 
     @Test
