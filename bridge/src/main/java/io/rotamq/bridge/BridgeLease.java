@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * could not tell it to stop, and they would take the remote session from each other. On the
  * bridges' thread.
  *
- * <p>A second key keeps the bridge's identity, for a holder that finds no session: without
- * replication, that may be on a node which is down.
+ * <p>A second key keeps the bridge's identity, for a holder that finds no session: with one
+ * replica, that is lost if its node is removed.
  */
 final class BridgeLease {
 

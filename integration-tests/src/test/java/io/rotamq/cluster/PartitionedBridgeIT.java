@@ -1,6 +1,5 @@
 package io.rotamq.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rotamq.testkit.ApiBroker;
@@ -23,8 +22,7 @@ class PartitionedBridgeIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     @Test
-    void itStopsTheBridgeAndLeavesTheRemoteSessionToItsSuccessor(@TempDir Path directory)
-            throws Exception {
+    void itStopsTheBridgeWhichWithOneReplicaWaitsForIt(@TempDir Path directory) throws Exception {
         int port = FreePort.take();
         Path file =
                 Files.writeString(
@@ -40,16 +38,12 @@ class PartitionedBridgeIT {
         try (ApiBroker _ = new ApiBroker(ApiBroker.configuration("mqtt.port=" + port));
                 ThreeNodes nodes = ThreeNodes.start(directory, "--config=" + file)) {
             BrokerNode first = awaitRunner(nodes.all());
-            List<BrokerNode> others = nodes.all().stream().filter(each -> each != first).toList();
 
             nodes.isolate(first);
 
-            BrokerNode successor = awaitRunner(others);
-            double connections = metric(successor, "connections_total");
-            await().during(Duration.ofSeconds(5))
+            await().during(Duration.ofSeconds(10))
                     .atMost(PATIENCE)
-                    .until(() -> metric(first, "up") == 0 && metric(successor, "up") == 1);
-            assertThat(metric(successor, "connections_total")).isEqualTo(connections);
+                    .until(() -> nodes.all().stream().allMatch(each -> metric(each, "up") == 0));
             nodes.heal(first);
             nodes.awaitWhole();
             awaitRunner(nodes.all());

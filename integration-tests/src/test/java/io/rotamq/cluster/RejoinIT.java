@@ -104,9 +104,10 @@ class RejoinIT {
         Consumer watching = crew.plain(nodes.n1);
         WillMessage delayed = will("delayed").delay(4);
         ConnectPacket connect = ConnectPacket.v5(Fresh.id()).lasting(3_600).will(delayed);
-        nodes.n3.client(connect);
-        nodes.n3.kill();
+        nodes.n3.client(connect).reset();
+
         nodes.n2.client(connect);
+        nodes.n3.kill();
         Await.elapsed(Duration.ofSeconds(9));
         eachOnce(List.of(), watching);
     }

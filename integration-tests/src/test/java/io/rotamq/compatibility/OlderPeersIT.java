@@ -76,7 +76,9 @@ class OlderPeersIT {
 
     @Test
     void aNodeOfThePreviousReleaseIsLinked() {
-        try (EtcdRegistry _ = register(previousLevel)) {
+        try (EtcdRegistry old = register(previousLevel)) {
+            String store = new RegistryKey.OfStore("old").text();
+            eventually().until(() -> write(old, Registry.Write.put(store, "marker=1", true)));
             node.start();
 
             eventually()
@@ -85,6 +87,15 @@ class OlderPeersIT {
                                     assertThat(node.cluster().at("/peers/0/breaker").asString(""))
                                             .isNotEmpty());
             assertThat(node.admin().ready().text()).doesNotContain("too old");
+        }
+    }
+
+    @Test
+    void aNodeRefusesToStartBesideThePreviousReleaseWithOneReplica() {
+        try (EtcdRegistry _ = register(previousLevel)) {
+            assertThatThrownBy(() -> node.start("cluster.etcd.lease-ttl=2s"))
+                    .hasStackTraceContaining("old runs release 1.2.0 with one replica")
+                    .hasStackTraceContaining("stop all nodes before you upgrade them");
         }
     }
 

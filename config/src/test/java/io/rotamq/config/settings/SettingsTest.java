@@ -228,7 +228,7 @@ class SettingsTest {
                     entry("cluster.agreement-wait", "3s"),
                     entry("cluster.takeover-wait", "3s"),
                     entry("cluster.replicas", "5"),
-                    entry("cluster.peers", "[a=one, b=two:7000]"),
+                    entry("cluster.peers", "[a=one, b=two:7000, c=three]"),
                     entry("cluster.etcd.program", "some.pem"),
                     entry("cluster.ca.certificate", "cluster-ca.pem"),
                     entry("cluster.ca.private-key", "cluster-ca.key"),
