@@ -1,6 +1,6 @@
 package io.rotamq.replication.raft;
 
-import io.rotamq.formats.limit.UnknownPeers;
+import io.rotamq.replication.raft.listener.BoundedListener;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
@@ -10,15 +10,7 @@ import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys.Log;
 import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
-import org.apache.ratis.thirdparty.io.grpc.Codec;
-import org.apache.ratis.thirdparty.io.grpc.DecompressorRegistry;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
-import org.apache.ratis.thirdparty.io.netty.channel.ChannelFactory;
-import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
-import org.apache.ratis.thirdparty.io.netty.channel.ReflectiveChannelFactory;
-import org.apache.ratis.thirdparty.io.netty.channel.ServerChannel;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
-import org.apache.ratis.util.NettyUtils;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
@@ -30,15 +22,6 @@ final class RatisOptions {
     static final long MAX_ELECTION_MILLIS = 1_600;
 
     private RatisOptions() {}
-
-    /** Only with event loops of our own does gRPC take a listening socket. They are daemons. */
-    private static final class ServerLoops {
-        static final EventLoopGroup GROUP =
-                NettyUtils.newEventLoopGroup(
-                        "raft-listener",
-                        Math.min(4, Runtime.getRuntime().availableProcessors()),
-                        true);
-    }
 
     static RaftProperties properties(RaftEndpoint endpoint) {
         RaftProperties properties = new RaftProperties();
@@ -93,7 +76,9 @@ final class RatisOptions {
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
-                (server, types) -> bounded(server, recipient.unknownPeers()).intercept(recipient));
+                (server, types) ->
+                        BoundedListener.of(server, recipient.unknownPeers(), 2 * MAX_ENTRY)
+                                .intercept(recipient));
         RaftEndpoint.Tls tls = endpoint.tls();
         if (tls != null) {
             GrpcConfigKeys.TLS.setConf(
@@ -106,22 +91,6 @@ final class RatisOptions {
                             .build());
         }
         return parameters;
-    }
-
-    private static NettyServerBuilder bounded(NettyServerBuilder server, UnknownPeers unknown) {
-        ChannelFactory<ServerChannel> sockets =
-                new ReflectiveChannelFactory<>(NettyUtils.getServerChannelClass(ServerLoops.GROUP));
-        return server.bossEventLoopGroup(ServerLoops.GROUP)
-                .workerEventLoopGroup(ServerLoops.GROUP)
-                .channelFactory(
-                        () -> {
-                            ServerChannel socket = sockets.newChannel();
-                            socket.pipeline().addFirst(new UnknownPeerLimiter(unknown));
-                            return socket;
-                        })
-                .maxInboundMessageSize(2 * MAX_ENTRY)
-                .decompressorRegistry(
-                        DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false));
     }
 
     private static TimeDuration millis(long millis) {

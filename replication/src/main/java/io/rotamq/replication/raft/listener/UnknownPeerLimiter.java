@@ -1,4 +1,4 @@
-package io.rotamq.replication.raft;
+package io.rotamq.replication.raft.listener;
 
 import io.rotamq.formats.limit.UnknownPeers;
 import java.net.InetSocketAddress;
