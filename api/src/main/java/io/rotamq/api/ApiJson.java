@@ -2,6 +2,8 @@ package io.rotamq.api;
 
 import io.rotamq.api.http.Exchange;
 import io.rotamq.formats.text.Tokens;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -10,12 +12,14 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -53,7 +57,24 @@ public final class ApiJson {
                                     .build())
                     .build();
 
+    private static final ObjectWriter PARTS =
+            MAPPER.writer()
+                    .without(StreamWriteFeature.AUTO_CLOSE_TARGET)
+                    .without(StreamWriteFeature.FLUSH_PASSED_TO_STREAM);
+
     private ApiJson() {}
+
+    /** Writes a value without a copy of its whole text. Neither flushes nor closes the stream. */
+    public static void write(Object value, OutputStream out) throws IOException {
+        try {
+            PARTS.writeValue(out, value);
+        } catch (JacksonException e) {
+            if (e.getCause() instanceof IOException failure) {
+                throw failure;
+            }
+            throw e;
+        }
+    }
 
     /** An upper estimate of the memory for a body's tree, and for what a route makes of that. */
     static final class BodyCost implements Exchange.Cost {

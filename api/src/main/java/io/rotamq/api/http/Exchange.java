@@ -46,8 +46,8 @@ public final class Exchange {
         void writeTo(OutputStream out) throws IOException;
     }
 
-    /** A response that is ready to be sent. */
-    public interface Prepared {
+    /** A response, or a part of one, that is ready to be sent. */
+    public interface Output {
         void send() throws IOException;
     }
 
@@ -211,12 +211,17 @@ public final class Exchange {
 
     public void send(String type, byte[] body) throws IOException {
         header("Content-Type", type);
+        whileHolding(body.length, () -> write(true, ByteBuffer.wrap(body)));
+    }
+
+    /** Counts memory that stays in use until the client has read the output. */
+    public void whileHolding(long bytes, Output output) throws IOException {
         FairLimit.Claim unread = client.claimUntilClosed();
         try {
-            if (body.length > Client.UNCOUNTED_BYTES) {
-                unread.hold(client.caller(), Math.min(body.length, client.buffers().limit()));
+            if (bytes > Client.UNCOUNTED_BYTES) {
+                unread.hold(client.caller(), Math.min(bytes, client.buffers().limit()));
             }
-            write(true, ByteBuffer.wrap(body));
+            output.send();
         } finally {
             unread.release();
         }
@@ -228,7 +233,7 @@ public final class Exchange {
      *
      * @throws OverloadException if there is no room for it; nothing has been sent
      */
-    public Prepared prepare(String type, Body body) throws IOException {
+    public Output prepare(String type, Body body) throws IOException {
         Buffer buffer = new Buffer(client);
         try {
             OutputStream out = new BufferedOutputStream(new Bounded(buffer), BLOCK_BYTES);

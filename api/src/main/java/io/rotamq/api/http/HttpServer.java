@@ -1,5 +1,6 @@
 package io.rotamq.api.http;
 
+import io.rotamq.formats.text.Tokens;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -147,7 +148,11 @@ public final class HttpServer {
             done.succeeded();
         } catch (IOException | RuntimeException e) { // the end of the request
             if (!exchange.isBroken() && !(e instanceof OverloadException)) {
-                LOG.error("{} {} failed", exchange.method(), exchange.target().rawPath(), e);
+                LOG.error(
+                        "{} {} failed",
+                        exchange.method(),
+                        Tokens.abbreviate(exchange.target().rawPath()),
+                        e);
             }
             // Jetty does not log this type. It sends the status, or cuts a response that has begun.
             done.failed(new HttpException.RuntimeException(status(exchange, e)));

@@ -25,9 +25,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.StreamWriteFeature;
-import tools.jackson.databind.ObjectWriter;
 
 /**
  * The route table. Every request passes through it: match, authorize, validate, reserve memory,
@@ -38,9 +35,6 @@ final class Router {
 
     /** For a page of a thousand items, or one message. Routes that need more say so. */
     private static final int ANSWER_BYTES = 512 << 10;
-
-    private static final ObjectWriter JSON =
-            ApiJson.MAPPER.writer().without(StreamWriteFeature.AUTO_CLOSE_TARGET);
 
     private final List<Route> routes = new ArrayList<>();
     private final Map<String, PathPattern> patterns = new LinkedHashMap<>();
@@ -83,16 +77,8 @@ final class Router {
         if (result instanceof Responder own) {
             return own;
         }
-        try {
-            Exchange.Prepared json =
-                    http.prepare("application/json", out -> JSON.writeValue(out, result));
-            return _ -> json.send();
-        } catch (JacksonException e) {
-            if (e.getCause() instanceof OverloadException overload) {
-                throw overload;
-            }
-            throw e;
-        }
+        Exchange.Output json = http.prepare("application/json", out -> ApiJson.write(result, out));
+        return _ -> json.send();
     }
 
     static void refuse(Exchange http, ApiException refusal) throws IOException {

@@ -101,8 +101,11 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
     private void report(Channel connection) {
         counters.refused.increment();
         Identity peer = peer(connection);
-        loop.submit(
-                () -> loop.shard().meter().reject(Operation.CONNECT, REFUSED, peer, explanation));
+        String cause =
+                open.get() >= limit
+                        ? explanation
+                        : "connections that have not logged in fill a quarter of the heap";
+        loop.submit(() -> loop.shard().meter().reject(Operation.CONNECT, REFUSED, peer, cause));
     }
 
     private static Identity peer(Channel connection) {

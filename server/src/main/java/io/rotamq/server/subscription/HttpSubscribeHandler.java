@@ -7,6 +7,7 @@ import io.rotamq.api.Futures;
 import io.rotamq.api.MessageViews;
 import io.rotamq.api.Responder;
 import io.rotamq.api.Route;
+import io.rotamq.api.http.Exchange;
 import io.rotamq.core.Node;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.api.resource.SessionReader;
@@ -15,10 +16,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 
@@ -27,13 +29,19 @@ import java.util.concurrent.locks.LockSupport;
  * The subscription ends with the response, so it needs no state that a load balancer could miss.
  */
 final class HttpSubscribeHandler implements Route.Handler {
-    private static final int MAX_SUBSCRIBERS = 16;
+    private static final int MAX_SUBSCRIBERS = 32;
+
+    /** A message waits as its bytes, and as text of up to twice their size. */
+    private static final int HEAP_PER_BYTE = 3;
+
     private static final Duration POLL = Duration.ofMillis(100);
     private static final int POLLS_PER_HEARTBEAT = 10;
 
     private final Node node;
     private final String nodeName;
-    private final Semaphore subscribers = new Semaphore(MAX_SUBSCRIBERS);
+
+    /** The caller of each subscription. */
+    private final List<String> callers = new ArrayList<>();
 
     HttpSubscribeHandler(Node node, String nodeName) {
         this.node = node;
@@ -43,14 +51,12 @@ final class HttpSubscribeHandler implements Route.Handler {
     @Override
     public Object handle(ApiRequest request) throws ApiException, IOException {
         String filter = plainFilter(request.fields("filter").getOrDefault("filter", ""));
-        if (!subscribers.tryAcquire()) {
-            throw ApiException.conflict(
-                    "this node has " + MAX_SUBSCRIBERS + " subscriptions over HTTP; end one first");
-        }
+        String caller = request.caller().name();
+        admit(caller);
         int shard = ThreadLocalRandom.current().nextInt(node.shards());
         LocalSubscriber subscriber =
                 new LocalSubscriber(node.shard(shard), request.remoteAddress(), filter);
-        var _ = subscriber.ended.thenRun(subscribers::release);
+        var _ = subscriber.ended.thenRun(() -> release(caller));
         subscriber.start();
         String clientId;
         try {
@@ -65,12 +71,26 @@ final class HttpSubscribeHandler implements Route.Handler {
                     exchange.limitIdleTime(Duration.ZERO); // a pager may pause for long
                     try (OutputStream out = exchange.stream("application/x-ndjson")) {
                         write(out, "subscribed", Map.of("client-id", clientId, "node", nodeName));
-                        String reason = forward(request, subscriber, clientId, out);
+                        String reason = forward(request, subscriber, clientId, exchange, out);
                         write(out, "ended", Map.of("reason", reason));
                     } finally {
                         subscriber.disconnect();
                     }
                 };
+    }
+
+    /** A caller gets half of what the others leave. */
+    private synchronized void admit(String caller) throws ApiException {
+        int own = Collections.frequency(callers, caller);
+        if (own >= (MAX_SUBSCRIBERS - (callers.size() - own)) / 2) {
+            throw ApiException.conflict(
+                    "this node has " + callers.size() + " subscriptions over HTTP; end one first");
+        }
+        callers.add(caller);
+    }
+
+    private synchronized void release(String caller) {
+        callers.remove(caller);
     }
 
     private static String plainFilter(String text) throws ApiException {
@@ -89,19 +109,18 @@ final class HttpSubscribeHandler implements Route.Handler {
 
     /** Returns why the subscription ended, unless the caller has gone. */
     private String forward(
-            ApiRequest request, LocalSubscriber subscriber, String clientId, OutputStream out)
+            ApiRequest request,
+            LocalSubscriber subscriber,
+            String clientId,
+            Exchange exchange,
+            OutputStream out)
             throws IOException {
         long reported = 0;
         try {
             for (long polls = 0; ; polls++) {
                 request.reauthorize();
                 boolean last = subscriber.ended.isDone();
-                for (Delivery each : Futures.<List<Delivery>>call(subscriber::poll)) {
-                    Map<String, Object> message = MessageViews.of(each.publish());
-                    message.put("time", Instant.now().toString());
-                    message.put("retained", each.retained());
-                    write(out, "message", message);
-                }
+                send(Futures.<List<Delivery>>call(subscriber::poll), exchange, out);
                 if (last) {
                     return subscriber.ended.join();
                 }
@@ -114,6 +133,25 @@ final class HttpSubscribeHandler implements Route.Handler {
         } catch (ApiException e) {
             return subscriber.ended.getNow(e.getMessage());
         }
+    }
+
+    private static void send(List<Delivery> deliveries, Exchange exchange, OutputStream out)
+            throws IOException {
+        long bytes =
+                deliveries.stream()
+                        .map(Delivery::publish)
+                        .mapToLong(each -> (long) each.payload().length + each.properties().length)
+                        .sum();
+        exchange.whileHolding(
+                HEAP_PER_BYTE * bytes,
+                () -> {
+                    for (Delivery each : deliveries) {
+                        Map<String, Object> message = MessageViews.of(each.publish());
+                        message.put("time", Instant.now().toString());
+                        message.put("retained", each.retained());
+                        write(out, "message", message);
+                    }
+                });
     }
 
     /** Returns {@code dropped}, which is now reported. */
@@ -138,7 +176,7 @@ final class HttpSubscribeHandler implements Route.Handler {
         Map<String, Object> event = new LinkedHashMap<>();
         event.put("type", type);
         event.putAll(fields);
-        out.write(ApiJson.MAPPER.writeValueAsBytes(event));
+        ApiJson.write(event, out);
         out.write('\n');
     }
 }
