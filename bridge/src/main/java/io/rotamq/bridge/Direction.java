@@ -15,7 +15,6 @@ import io.rotamq.core.retry.FailureReason;
 import io.rotamq.core.trace.TraceEvent;
 import io.rotamq.core.trace.Tracer;
 import io.rotamq.mqtt.Publish;
-import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.List;
 import java.util.Objects;
@@ -87,14 +86,7 @@ final class Direction implements Relay.Outcomes {
             return;
         }
         if (!outbound && size(original) > context.maxPacketBytes()) {
-            tooLarge(
-                    original, size(original) + " bytes exceed limits.max-packet-size", acknowledge);
-            return;
-        }
-        int properties = outbound ? 0 : UserProperties.decode(original.properties()).size();
-        if (properties > UserProperties.MAX) {
-            String problem = properties + " user properties exceed " + UserProperties.MAX;
-            tooLarge(original, problem, acknowledge);
+            tooLarge(original, acknowledge);
             return;
         }
         Hops hops = Hops.of(original.properties());
@@ -125,12 +117,13 @@ final class Direction implements Relay.Outcomes {
                 + message.payload().length;
     }
 
-    private void tooLarge(Publish original, String problem, Runnable acknowledge) {
+    private void tooLarge(Publish original, Runnable acknowledge) {
         if (original.qos() == 0) {
             drop(DropReason.TOO_LARGE, original, false);
         } else {
             relay.reject(
-                    new Transfer(original, original, context.now(), acknowledge), "its " + problem);
+                    new Transfer(original, original, context.now(), acknowledge),
+                    "its " + size(original) + " bytes exceed limits.max-packet-size");
         }
     }
 

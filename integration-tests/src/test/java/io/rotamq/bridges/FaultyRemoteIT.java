@@ -236,19 +236,19 @@ class FaultyRemoteIT {
     }
 
     @Test
-    void inboundMessagesWithTooManyUserPropertiesReachNobody() throws Exception {
+    void anInboundMessageWithMegabytesOfUserPropertiesIsNotDecoded() throws Exception {
         try (Site site = site()) {
             Peer peer = remote.next().accept("");
             RawClient reader = site.client();
             reader.subscribe("down/#", 1);
 
-            for (int count : List.of(1_001, 300_000, 3)) {
+            for (int count : List.of(300_000, 1_010)) {
                 PublishPacket message = PublishPacket.of("down/" + count, "");
                 peer.send(message.rawProperties("2600000000".repeat(count)).encode(5));
             }
 
-            assertThat(reader.receive().topic()).isEqualTo("down/3");
-            assertThat(site.dropped(DropReason.TOO_LARGE)).isEqualTo(2);
+            assertThat(reader.receive().topic()).isEqualTo("down/1010");
+            assertThat(site.dropped(DropReason.TOO_LARGE)).isEqualTo(1);
         }
     }
 
