@@ -397,7 +397,7 @@ class ModulesTest {
                 .check(Production.CLASSES);
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.rotamq.replication.raft")
+                .resideOutsideOfPackage("io.rotamq.replication.raft..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.apache.ratis..")
