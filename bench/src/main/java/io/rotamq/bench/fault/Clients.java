@@ -37,6 +37,11 @@ final class Clients implements AutoCloseable {
     /** Per publisher, since a group's backlog may be on each publisher's node. */
     private static final int BURST = 2 * Testbed.RESIDENT_MESSAGES;
 
+    /** Jobs that take time get a rate that their workers can keep up with. */
+    private static final Duration JOB_INTERVAL = Duration.ofMillis(750);
+
+    private static final Duration POLL = Duration.ofMillis(50);
+
     private final List<Subscription> subscriptions;
     private final Checker checker;
     private final PrintWriter history;
@@ -75,14 +80,12 @@ final class Clients implements AutoCloseable {
         Duration interval =
                 Duration.ofSeconds((long) qosByTopic.size() * nodeCount()).dividedBy(rate);
         qosByTopic.forEach(
-                (topic, qos) ->
-                        IntStream.range(0, nodeCount())
-                                .forEach(
-                                        node ->
-                                                publishers.add(
-                                                        new KeyPublisher(
-                                                                context, topic, node, qos,
-                                                                interval))));
+                (topic, qos) -> {
+                    Duration pace = topic.equals(FaultWorkload.JOBS) ? JOB_INTERVAL : interval;
+                    for (int node = 0; node < nodeCount(); node++) {
+                        publishers.add(new KeyPublisher(context, topic, node, qos, pace));
+                    }
+                });
         publishers.forEach(each -> run(each::start));
         await(
                 "publishing does not start",
@@ -90,6 +93,11 @@ final class Clients implements AutoCloseable {
                         checker.mark() < publishers.size() * KeyPublisher.KEYS
                                 ? List.of(checker.summary())
                                 : List.of());
+    }
+
+    /** Keeps adding the events of other processes to the history. */
+    void follow(Supplier<List<Event>> source) {
+        context.every(POLL, () -> source.get().forEach(this::record));
     }
 
     /** Puts publishers on every node again, since faults drive them off. */
@@ -290,7 +298,7 @@ final class Clients implements AutoCloseable {
         int fewest = Integer.MAX_VALUE;
         long progressAt = 0;
         while (fewest > 0) {
-            Wait.pause(Duration.ofMillis(50));
+            Wait.pause(POLL);
             List<String> now = pending.get();
             if (bug != null) {
                 throw new IllegalStateException("a client failed", bug);

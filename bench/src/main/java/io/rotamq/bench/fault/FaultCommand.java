@@ -57,7 +57,7 @@ public final class FaultCommand implements Callable<Integer> {
             names = "--workloads",
             split = ",",
             paramLabel = "NAME",
-            description = "Default: all of streams, plain, groups, qos2, delayed, bridges.")
+            description = "Default: all of streams, plain, groups, qos2, delayed, bridges, leases.")
     private List<FaultWorkload> workloads = new ArrayList<>(List.of(FaultWorkload.values()));
 
     @Option(
@@ -175,6 +175,8 @@ public final class FaultCommand implements Callable<Integer> {
                         subscriptions(),
                         workspace.directory().resolve("history.log"),
                         Duration.ofSeconds(patience))) {
+            Workers workers = new Workers(workspace, root, testbed, subscriptions());
+            clients.follow(workers::read);
             clients.start(rate);
             clients.verify();
             testbed.awaitHealthy();
@@ -194,7 +196,7 @@ public final class FaultCommand implements Callable<Integer> {
                 Round round = planned.aimed(testbed);
                 print("round " + ++number + "/" + rounds + ": " + round.describe(testbed));
                 long roundStart = System.nanoTime();
-                Round.Report report = round.run(testbed, clients, devices);
+                Round.Report report = round.run(testbed, clients, devices, workers);
                 withPages += report.paged() > 0 ? 1 : 0;
                 print("  " + report.impact());
                 print(
@@ -227,7 +229,11 @@ public final class FaultCommand implements Callable<Integer> {
 
     /** Streams have no queues, and --set may turn paging off or delay it. */
     private boolean shouldPage() {
-        return workloads.stream().anyMatch(each -> each != FaultWorkload.STREAMS)
+        return workloads.stream()
+                        .anyMatch(
+                                each ->
+                                        each != FaultWorkload.STREAMS
+                                                && each != FaultWorkload.LEASES)
                 && settings.stream().noneMatch(each -> each.startsWith("storage.queues."));
     }
 

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The kinds of traffic. Stream consumers have clean sessions, all other subscribers persistent
- * ones.
+ * The kinds of traffic. Stream consumers and workers have clean sessions, all other subscribers
+ * persistent ones.
  */
 enum FaultWorkload {
     STREAMS,
@@ -14,7 +14,8 @@ enum FaultWorkload {
     GROUPS,
     QOS2,
     DELAYED,
-    BRIDGES;
+    BRIDGES,
+    LEASES;
 
     /** Reads the whole stream after the last round, to find what was delivered but not kept. */
     static final Subscription REPLAY =
@@ -29,6 +30,9 @@ enum FaultWorkload {
     static final Subscription BRIDGED =
             new Subscription("bridged", "bridged", 1, 1, Subscription.Order.PER_CONNECTION);
 
+    /** The first level of the topics whose jobs take time. */
+    static final String JOBS = "jobs";
+
     static final Duration DELAY = Duration.ofSeconds(2);
 
     /** Of sessions, messages and the stream's records: longer than a run, shorter than a jump. */
@@ -41,11 +45,11 @@ enum FaultWorkload {
                 - {share: keyed, strategy: key_shared, key: topic}
             """;
 
-    static final String STREAM_CONFIGURATION =
+    private static final String STREAM_CONFIGURATION =
             """
             streams:
               - name: stream
-                topics: [stream/#]
+                topics: [stream/#, jobs/#]
                 partitions: 6
                 retention: {max-age: 1d}
                 key: topic
@@ -53,6 +57,22 @@ enum FaultWorkload {
                   - {share: live, filter: stream/#, type: key_shared, max-retry-delay: 1s}
                   - {share: replay, filter: stream/#, type: failover}
             """;
+
+    /** Further groups of that stream. No fault outlasts the first lease, and many the second. */
+    private static final String LEASE_CONFIGURATION =
+            """
+            - {share: long-lease, filter: jobs/#, type: key_shared, affinity: none, lease: 5m}
+            - {share: short-lease, filter: jobs/#, type: key_shared, affinity: none, lease: 5s}
+            """
+                    .indent(6);
+
+    /** Empty if none of them needs the stream. */
+    static String streamConfiguration(List<FaultWorkload> workloads) {
+        if (workloads.contains(LEASES)) {
+            return STREAM_CONFIGURATION + LEASE_CONFIGURATION;
+        }
+        return workloads.contains(STREAMS) ? STREAM_CONFIGURATION : "";
+    }
 
     List<Subscription> subscriptions() {
         return switch (this) {
@@ -71,6 +91,11 @@ enum FaultWorkload {
                             unordered("qos2-group", "qos2", 2, 2));
             case DELAYED -> List.of(RELEASED);
             case BRIDGES -> List.of(BRIDGED);
+            case LEASES ->
+                    List.of(
+                            new Subscription(
+                                    "long-lease", JOBS, 0, 1, Subscription.Order.STREAM, true),
+                            new Subscription("short-lease", JOBS, 0, 1, Subscription.Order.STREAM));
         };
     }
 

@@ -165,17 +165,23 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
         return hit.equals(all) ? all : all.stream().filter(node -> !hit.contains(node)).toList();
     }
 
-    Report run(Testbed testbed, Clients clients, Devices devices) throws IOException {
+    Report run(Testbed testbed, Clients clients, Devices devices, Workers workers)
+            throws IOException {
         Random random = new Random(seed);
         clients.spreadPublishers();
         clients.disconnectSome(random);
+        workers.beginLongJobs();
         clients.burst();
         Wait.pause(LEAD_IN);
         long paged = testbed.pagedMessages();
         clients.note("FAULT " + describe(testbed));
         Impact impact = clients.observe(observed());
         devices.begin(fault);
+        workers.begin(fault);
         inject(testbed, clients, random);
+        if (fault.lasts()) {
+            workers.disturb(random).forEach(clients::note);
+        }
         if (cutsDevices()) {
             devices.cut();
         }
@@ -206,6 +212,7 @@ record Round(Fault fault, int victim, Duration hold, long seed) {
             default -> {}
         }
         devices.resume();
+        workers.resume();
         clients.verify();
         testbed.awaitRecovered();
         devices.verify();

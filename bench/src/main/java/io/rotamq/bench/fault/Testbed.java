@@ -94,7 +94,8 @@ final class Testbed {
         etcdHost = network.addHost();
         prepareFor(faults);
         slowdowns = new Slowdowns(workspace, faults);
-        stream = workloads.contains(FaultWorkload.STREAMS) ? "stream" : Devices.NAME;
+        String streams = FaultWorkload.streamConfiguration(workloads);
+        stream = streams.isEmpty() ? Devices.NAME : "stream";
         Folder folder = Folder.create(workspace, launcher, peers);
         remote =
                 workloads.contains(FaultWorkload.BRIDGES)
@@ -103,9 +104,7 @@ final class Testbed {
         Files.writeString(
                 folder.configuration(),
                 FaultWorkload.CONFIGURATION
-                        + (workloads.contains(FaultWorkload.STREAMS)
-                                ? FaultWorkload.STREAM_CONFIGURATION
-                                : "")
+                        + streams
                         + (remote == null ? "" : remote.configuration()),
                 StandardOpenOption.APPEND);
         String etcdSetting;
@@ -284,6 +283,17 @@ final class Testbed {
 
     void cutFromEtcd(int node) throws IOException {
         network.cut(hosts.get(node), etcdHost);
+    }
+
+    /** A host for a client that can be cut off. */
+    Network.Host addHost() throws IOException {
+        return network.addHost();
+    }
+
+    void cutFromNodes(Network.Host client) throws IOException {
+        for (Network.Host host : hosts) {
+            network.cut(client, host);
+        }
     }
 
     void healNetwork() throws IOException {

@@ -22,6 +22,7 @@ public final class Checker {
     private final Map<String, Integer> lastAcknowledgement = new TreeMap<>();
     private final Map<String, MessageId> positions = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
+    private final JobChecker jobs = new JobChecker();
     private long deliveries;
     private long duplicates;
 
@@ -54,6 +55,8 @@ public final class Checker {
             }
             case Event.Acknowledged ack -> acknowledge(ack.message());
             case Event.Delivered delivery -> deliver(delivery);
+            case Event.Attempt attempt -> attempt(attempt);
+            case Event.WorkerExited exited -> jobs.exited(exited.worker());
             case Event.Connected connected -> {
                 if (connected.sessionExpected() && !connected.sessionPresent()) {
                     violations.add(
@@ -120,6 +123,18 @@ public final class Checker {
                 .values()
                 .forEach(each -> each.undelivered().values().removeIf(number -> number > mark));
         positions.clear();
+    }
+
+    /** A job counts as delivered once its handler has returned. */
+    private void attempt(Event.Attempt attempt) {
+        Subscription group =
+                requireNonNull(subscriptions.get(attempt.subscription())).subscription();
+        violations.addAll(jobs.accept(attempt, group.leaseOutlastsFaults()));
+        if (attempt.stage() == Event.Attempt.Stage.RETURNED) {
+            deliver(
+                    new Event.Delivered(
+                            group.name(), attempt.worker(), attempt.message(), attempt.jobId()));
+        }
     }
 
     private void deliver(Event.Delivered delivery) {

@@ -18,6 +18,26 @@ public sealed interface Event {
             String subscription, String client, MessageId message, @Nullable String position)
             implements Event {}
 
+    /** What a worker's handler has reported of one attempt of a job. */
+    record Attempt(
+            Stage stage,
+            String subscription,
+            String worker,
+            String jobId,
+            MessageId message,
+            int number)
+            implements Event {
+        public enum Stage {
+            BEGAN,
+            RETURNED,
+            /** It was told to stop, and has. */
+            STOPPED
+        }
+    }
+
+    /** A worker's process has ended, and its handlers with it. */
+    record WorkerExited(String worker) implements Event {}
+
     /** A positive CONNACK; a session is expected once a persistent client has had one. */
     record Connected(String client, String node, boolean sessionExpected, boolean sessionPresent)
             implements Event {}
