@@ -36,6 +36,7 @@ import io.rotamq.bench.table.stream.RunnerCostTable;
 import io.rotamq.bench.table.stream.RunnerTable;
 import io.rotamq.bench.table.stream.SettlementTable;
 import io.rotamq.bench.table.stream.SlowMemberTable;
+import io.rotamq.bench.table.stream.WorkerFailoverTable;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -77,6 +78,7 @@ final class Tables implements Iterable<String> {
 
     private void addOthers() {
         add("slow-disks", new SlowDisksTable(), new Plan(0, 1, 1, USUAL.rows()));
+        add("worker-failover", new WorkerFailoverTable(), USUAL);
         add("speed", new SpeedTable(), USUAL);
         add("warm-up", new WarmUpTable(), Plan.of(21, 4));
         add("idle-cluster", new IdleClusterTable(), Plan.of(90, 5));
