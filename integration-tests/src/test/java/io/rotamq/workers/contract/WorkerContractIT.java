@@ -414,7 +414,7 @@ class WorkerContractIT {
         worker.release("hold");
 
         group.awaitEmpty();
-        assertThat(worker.events()).hasSize(8).contains("end hold");
+        assertThat(worker.events()).as(worker.process.output()).hasSize(8).contains("end hold");
         assertThat(worker.process.output()).doesNotContain("trying again");
     }
 

@@ -59,7 +59,7 @@ class OutageIT {
                 var work = pool.work("-c4", STATUS, endpoint.option())) {
             pool.publish(jobs(0, 200));
             published.countDown();
-            work.awaitLog("paused: HTTP " + status);
+            work.awaitLog("paused: the endpoint ").awaitLog("the URL: HTTP " + status);
             endpoint.awaitRequests(40);
             broken.set(false);
 
