@@ -142,6 +142,13 @@ public final class CommandHandler implements JobHandler {
         try {
             status = process.waitFor();
             return status;
+        } catch (InterruptedException stop) {
+            // One that has succeeded before it could be told must not run again.
+            if (process.isAlive() || process.exitValue() != 0) {
+                throw stop;
+            }
+            status = 0;
+            return status;
         } finally {
             if (status != 0) {
                 new JobProcesses(process).end(KILL_DELAY);
