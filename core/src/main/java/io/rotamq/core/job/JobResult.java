@@ -23,7 +23,7 @@ public record JobResult(Kind kind, long delay, String detail) {
     private static final String OVERDUE = "stopped after its deadline";
 
     /** The worker has given the job back without trying it. */
-    static JobResult givenBack() {
+    public static JobResult givenBack() {
         return new JobResult(Kind.UNSENT, BACK_OFF, GIVEN_BACK);
     }
 

@@ -117,7 +117,9 @@ final class InFlight {
         if (kind.isAnswer()) {
             delivery.dispatcher.reader.cursor.clearLosses(delivery.offset);
         }
-        if (delivery.lease != null && !result.isFinal()) {
+        // A job that never came near its worker breaks no order, and leaves its name unused.
+        boolean unused = kind == JobResult.Kind.UNSENT && !result.isGivenBack() && !delivery.detached;
+        if (delivery.lease != null && !result.isFinal() && !unused) {
             delivery.dispatcher.endRound();
         }
         if (result.isOverdue()) {
