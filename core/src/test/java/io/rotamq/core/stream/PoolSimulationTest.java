@@ -36,6 +36,9 @@ class PoolSimulationTest {
     /** Longer than any back-off, and than a recall of credit between nodes. */
     private static final long QUIET_MILLIS = 3_000;
 
+    /** How long a retry waits for another worker than the one that has failed it. */
+    private static final long AVOID_MILLIS = 5_000;
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void noWorkerIsIdleWhileAJobCouldRun(boolean cluster) {
@@ -80,6 +83,7 @@ class PoolSimulationTest {
         private final Map<String, Integer> done = new HashMap<>();
         private final Map<String, Worker> running = new HashMap<>();
         private final Map<String, Worker> failedBy = new HashMap<>();
+        private final Map<String, Long> failedAt = new HashMap<>();
         private boolean anyWorker;
 
         /** The workers or the affinity are changing, which the leaders learn a moment later. */
@@ -192,8 +196,9 @@ class PoolSimulationTest {
             require(worker.keys.matches(job.key()), "is not for this worker", job.payload());
             require(job.sequence() == done.getOrDefault(job.key(), 0), "out of order", job);
             require(running.put(job.key(), worker) == null, "runs twice at once", job.payload());
+            boolean waited = world.now - failedAt.getOrDefault(job.key(), 0L) >= AVOID_MILLIS;
             require(
-                    !anyWorker || changing || !avoids(job.key(), worker),
+                    !anyWorker || changing || waited || !avoids(job.key(), worker),
                     "got its own failure again",
                     job.payload());
         }
@@ -214,6 +219,7 @@ class PoolSimulationTest {
                 finish(job);
             } else {
                 failedBy.put(job.key(), running.remove(job.key()));
+                failedAt.put(job.key(), world.now);
                 worker.client.answer(job, false);
             }
             if (random.nextInt(3) > 0) {

@@ -118,7 +118,8 @@ final class InFlight {
             delivery.dispatcher.reader.cursor.clearLosses(delivery.offset);
         }
         // A job that never came near its worker breaks no order, and leaves its name unused.
-        boolean unused = kind == JobResult.Kind.UNSENT && !result.isGivenBack() && !delivery.detached;
+        boolean unused =
+                kind == JobResult.Kind.UNSENT && !result.isGivenBack() && !delivery.detached;
         if (delivery.lease != null && !result.isFinal() && !unused) {
             delivery.dispatcher.endRound();
         }

@@ -320,7 +320,8 @@ final class PartitionClaims {
     }
 
     /** It has not begun. But its mere arrival may be what keeps ending the connection. */
-    private void returnUnnamed(RecordDelivery delivery) { delivery.detached = true;
+    private void returnUnnamed(RecordDelivery delivery) {
+        delivery.detached = true;
         boolean blamed = delivery.loss().kind() == JobResult.Kind.LOST;
         if (blamed && cursor.losses(delivery.offset) >= LikeliestCause.REPEATED) {
             deliveries.conclude(delivery, delivery.loss());

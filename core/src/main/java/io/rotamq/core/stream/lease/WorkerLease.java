@@ -212,7 +212,7 @@ public final class WorkerLease {
             result = JobResult.overdue(result.isLoss());
         } else if (result.equals(JobResult.Kind.UNSENT.result())) {
             result = JobResult.givenBack(); // Its name has been used, so the round must end.
-            } else if (result.isLoss() && latest.leaving()) {
+        } else if (result.isLoss() && latest.leaving()) {
             result = JobResult.Kind.RETURNED.result();
         } else if (result.kind() == JobResult.Kind.LOST && claimed > 0 && job.delivery != null) {
             result = JobResult.amongOthers(true);
