@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.dispatch;
 
+import io.rotamq.core.stream.lease.LeaseId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,6 +27,7 @@ final class Consumers {
     private List<ConsumerState> all = List.of();
     private int turn;
     private long connections;
+    private boolean anyExpired;
     private KeyOwners owners = new KeyOwners(all, false);
 
     Consumers(int partitions) {
@@ -72,6 +74,23 @@ final class Consumers {
         all.stream().limit(active.length).forEach(each -> byId.put(each.consumer.clientId(), each));
         for (int partition = 0; partition < active.length; partition++) {
             active[partition] = byId.getOrDefault(group.assignee(partition), active[partition]);
+        }
+    }
+
+    /**
+     * A node that stands still keeps its consumers for a while, and they must not hold up others.
+     */
+    void setExpired(long worker, boolean expired) {
+        if (!expired && !anyExpired) {
+            return;
+        }
+        anyExpired = false;
+        for (ConsumerState each : all) {
+            LeaseId lease = each.consumer.lease();
+            if (lease != null && lease.worker() == worker) {
+                each.expired = expired;
+            }
+            anyExpired |= each.expired;
         }
     }
 

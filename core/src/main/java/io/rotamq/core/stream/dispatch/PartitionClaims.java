@@ -163,7 +163,7 @@ final class PartitionClaims {
             List.copyOf(of(worker).values())
                     .forEach(each -> deliveries.conclude(each, each.loss()));
             leased.remove(worker);
-            setExpired(worker, true);
+            context.consumers.setExpired(worker, true);
         }
         boolean before = ready;
         ready = !leases.awaitsAny(now) && context.consumers.all().stream().allMatch(this::isStored);
@@ -175,18 +175,6 @@ final class PartitionClaims {
     private boolean isStored(ConsumerState consumer) {
         LeaseId lease = consumer.consumer.lease();
         return lease == null || consumer.expired || leases.isStored(lease);
-    }
-
-    /**
-     * A node that stands still keeps its consumers for a while, and they must not hold up others.
-     */
-    private void setExpired(long worker, boolean expired) {
-        for (ConsumerState each : context.consumers.all()) {
-            LeaseId lease = each.consumer.lease();
-            if (lease != null && lease.worker() == worker) {
-                each.expired = expired;
-            }
-        }
     }
 
     Stream<AwayWorker> away() {
@@ -202,8 +190,8 @@ final class PartitionClaims {
     void receive(LeaseReport report, Consumer<LeaseConfirmation> reply) {
         long unique = Rendezvous.mix(context.loop.clock().wallMillis()) ^ context.subscription();
         if (leases.renew(report, context.loop.now(), unique)) {
+            context.consumers.setExpired(report.id().worker(), false);
             if (!leases.isStored(report.id())) {
-                setExpired(report.id().worker(), false);
                 ready &= report.state() != LeaseReport.State.CONNECTED;
             }
             // Each report is complete, so of those that wait only the latest matters.
