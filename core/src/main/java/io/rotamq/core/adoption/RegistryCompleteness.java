@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -80,9 +81,11 @@ public final class RegistryCompleteness {
                 .toList();
     }
 
-    /** Whether the registry has all records of that node. */
-    public synchronized boolean isComplete(String node) {
-        return levelOf(node) == Level.COMPLETE;
+    /** The nodes whose records are all in the registry. */
+    public synchronized Set<String> described() {
+        return markers.keySet().stream()
+                .filter(node -> levelOf(node) == Level.COMPLETE)
+                .collect(Collectors.toSet());
     }
 
     /** The write that sets a node's marker. */

@@ -221,8 +221,9 @@ public final class ReplicatedNodes {
             cluster.knownNodes().markObsolete();
         }
         List<String> stores = peers.all().stream().filter(Peer::hasStore).map(Peer::name).toList();
-        cluster.knownNodes().update(stores, completeness::isComplete, journal);
-        cluster.transfers().release(completeness::isComplete, journal);
+        Set<String> described = completeness.described();
+        cluster.knownNodes().update(stores, described, journal);
+        cluster.transfers().release(described::contains, journal);
         boolean healthy =
                 membership.isComplete()
                         && !cluster.isOutdated()

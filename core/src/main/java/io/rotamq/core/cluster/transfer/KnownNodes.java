@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 
 /**
  * The other nodes with stores, as a node with one replica records them in its own. A registry that
@@ -51,16 +50,20 @@ public final class KnownNodes {
         obsolete = true;
     }
 
-    /** Records the nodes that have stores now, and forgets those that have given theirs up. */
-    public synchronized void update(
-            List<String> stores, Predicate<String> hasRetired, Journal journal) {
+    /**
+     * Records the nodes that have stores now, and forgets those that have given theirs up.
+     *
+     * @param described the nodes whose records are all in the registry. It is no callback, because
+     *     the source of that answer asks for the {@link #names} under its own lock.
+     */
+    public synchronized void update(List<String> stores, Set<String> described, Journal journal) {
         for (String name : stores) {
             if (!obsolete && names.add(name)) {
                 journal.record().put(Kind.META).utf8(PREFIX + name).value().u8(VERSION).end();
             }
         }
         for (String name : List.copyOf(names)) {
-            if (obsolete || (!stores.contains(name) && hasRetired.test(name))) {
+            if (obsolete || (!stores.contains(name) && described.contains(name))) {
                 names.remove(name);
                 journal.record().delete(Kind.META).utf8(PREFIX + name).end();
             }
