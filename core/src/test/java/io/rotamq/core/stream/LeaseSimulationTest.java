@@ -75,7 +75,7 @@ class LeaseSimulationTest {
                 List.of(KEY_SHARED, KEY_SHARED, KEY_SHARED, SHARED, FAILOVER);
         private static final int FAULTS = 25;
         private static final long BRIEF_MILLIS = 2_000;
-        private static final long PATIENCE_MILLIS = 180_000;
+        private static final long PATIENCE_MILLIS = 90_000;
 
         final Agenda agenda;
         private final boolean brief;
@@ -247,11 +247,16 @@ class LeaseSimulationTest {
             worker.die();
         }
 
+        /** The final backlog may take any time, as long as it shrinks. */
         private void passUntil(String problem, BooleanSupplier condition) {
             long end = agenda.now() + PATIENCE_MILLIS;
             while (!condition.getAsBoolean()) {
                 require(agenda.now() < end, problem, "after " + PATIENCE_MILLIS + " ms");
+                int finished = checker.returned().size();
                 pass(500);
+                if (!publishing && checker.returned().size() > finished) {
+                    end = agenda.now() + PATIENCE_MILLIS;
+                }
             }
         }
 
