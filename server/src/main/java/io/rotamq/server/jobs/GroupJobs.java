@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -143,31 +142,32 @@ record GroupJobs(Streams streams, StreamDefinition stream, SubscriptionDefinitio
     }
 
     /**
-     * Looks in every partition for a job of a stream that the group has left, which is here only if
-     * it has been redriven.
+     * Looks in every partition for the jobs of streams that the group has left, which are here only
+     * if they have been redriven. It reads the backlog once, however many there are.
      */
-    Optional<JobSnapshot> fromEarlierStream(JobId id, Duration patience) throws StreamException {
-        if (id.stream() == PartitionJobs.ANY_STREAM_ID
-                || StreamIds.belongsTo(id.stream(), stream.id())) {
-            return Optional.empty();
-        }
+    List<JobSnapshot> fromEarlierStreams(List<JobId> ids, Duration patience)
+            throws StreamException {
+        List<JobId> earlier =
+                ids.stream()
+                        .filter(id -> id.stream() != PartitionJobs.ANY_STREAM_ID)
+                        .filter(id -> !StreamIds.belongsTo(id.stream(), stream.id()))
+                        .toList();
         long deadline = System.nanoTime() + patience.toNanos();
-        JobFilter filter = new JobFilter(null, null, List.of(id));
+        JobFilter filter = new JobFilter(null, null, earlier);
+        List<JobSnapshot> found = new ArrayList<>();
         for (int partition : stream.indexes()) {
-            for (long from = 0; from >= 0; ) {
+            for (long from = 0; from >= 0 && found.size() < earlier.size(); ) {
                 if (System.nanoTime() - deadline > 0) {
                     throw StreamException.unavailable(
                             "job %s is not from the group's present stream, and the backlog is too long to search it; choose it by its key"
-                                    .formatted(id));
+                                    .formatted(earlier.getFirst()));
                 }
-                JobReply reply = list(partition, filter, from, 1);
-                if (!reply.jobs().isEmpty()) {
-                    return Optional.of(reply.jobs().getFirst());
-                }
+                JobReply reply = list(partition, filter, from, earlier.size() - found.size());
+                found.addAll(reply.jobs());
                 from = reply.next();
             }
         }
-        return Optional.empty();
+        return found;
     }
 
     /** Returns the offsets that were retried or skipped. */

@@ -142,19 +142,22 @@ final class JobDecision {
         }
         Map<JobId, JobSnapshot> failing = new LinkedHashMap<>();
         Map<Integer, List<JobId>> finished = new TreeMap<>();
+        Map<JobId, String> unknown = new LinkedHashMap<>();
         for (Map.Entry<JobId, String> id : ids.entrySet()) {
             JobSnapshot job = jobs.at(id.getKey(), Action.FIND);
             if (job == null) {
-                jobs.fromEarlierStream(id.getKey(), SEARCH)
-                        .ifPresentOrElse(
-                                redriven -> take(redriven, failing),
-                                () -> leftOut.add(new LeftOut(id.getValue(), "unknown")));
+                unknown.put(id.getKey(), id.getValue());
             } else if (job.state() == State.FINISHED) {
                 finished.computeIfAbsent(job.partition(), _ -> new ArrayList<>()).add(job.id());
             } else {
                 take(job, failing);
             }
         }
+        for (JobSnapshot job : jobs.fromEarlierStreams(List.copyOf(unknown.keySet()), SEARCH)) {
+            unknown.remove(job.id());
+            take(job, failing);
+        }
+        unknown.values().forEach(text -> leftOut.add(new LeftOut(text, "unknown")));
         for (Map.Entry<Integer, List<JobId>> each : finished.entrySet()) {
             takeRedriven(each.getKey(), each.getValue(), failing);
         }

@@ -83,7 +83,7 @@ record JobFate(JobSnapshot job, @Nullable Found letter) {
         }
         Optional<JobSnapshot> redriven =
                 letter.decision() == Decision.REDRIVEN
-                        ? jobs.fromEarlierStream(id, SEARCH)
+                        ? jobs.fromEarlierStreams(List.of(id), SEARCH).stream().findFirst()
                         : Optional.empty();
         JobSnapshot again =
                 redriven.isEmpty() ? null : jobs.at(GroupJobs.placeOf(redriven.get()), Action.SHOW);
