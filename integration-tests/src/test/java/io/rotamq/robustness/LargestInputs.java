@@ -10,6 +10,8 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The costliest inputs that an operation of the API's schema takes, within the stated limits. */
 record LargestInputs(JsonNode document, String path, String method) {
@@ -39,6 +41,15 @@ record LargestInputs(JsonNode document, String path, String method) {
                                             200,
                                             _ ->
                                                     "{\"method\":\"PATCH\",\"path\":\"/api/v1/group\",\"query\":{\"share\":\"loaded\"},\"body\":{\"max-attempts\":7}}")));
+
+    private static final Map<String, String> DEFINITIONS =
+            Map.of(
+                    "POST /api/v1/streams",
+                    "{\"name\":\"long\",\"topics\":[\"%s\"]}".formatted("t".repeat(60_000)),
+                    "PATCH /api/v1/streams/{stream}",
+                    "{\"retention\":{\"max-bytes\":\"10GiB\"}}",
+                    "POST /api/v1/streams/{stream}/subscriptions",
+                    "{\"share\":\"long\",\"filter\":\"loaded/%s\"}".formatted("t".repeat(60_000)));
 
     static List<LargestInputs> ofAllOperations(JsonNode document) {
         List<LargestInputs> all = new ArrayList<>();
@@ -101,9 +112,38 @@ record LargestInputs(JsonNode document, String path, String method) {
         return node.has("$ref") ? document.at(node.path("$ref").asString().substring(1)) : node;
     }
 
+    /** Empty if none is known. */
+    String validBody() {
+        JsonNode fields = bodyFields();
+        if (fields.has("ids")) {
+            String id = path.contains("dead-letters") ? "dead-letters:0:" : "1798656633302-0-";
+            return "{\"ids\":[" + list(1_000, i -> "\"" + id + i + "\"") + "]}";
+        }
+        if (fields.has("names")) {
+            String names = list(1_000, i -> "\"" + "u".repeat(250) + i + "\"");
+            return "{\"names\":["
+                    + names
+                    + (fields.has("generate") ? "],\"generate\":true}" : "]}");
+        }
+        return VALID.getOrDefault(route(), DEFINITIONS.getOrDefault(route(), ""));
+    }
+
+    private JsonNode bodyFields() {
+        return fields(operation().at("/requestBody/content/application~1json/schema"));
+    }
+
+    private ObjectNode fields(JsonNode reference) {
+        JsonNode schema = resolved(reference);
+        ObjectNode fields = JsonNodeFactory.instance.objectNode();
+        schema.path("allOf").forEach(part -> fields.setAll(fields(part)));
+        schema.path("properties")
+                .properties()
+                .forEach(each -> fields.set(each.getKey(), each.getValue()));
+        return fields;
+    }
+
     /** Bodies of exactly this size: the longest text, the most values, and the deepest nesting. */
     List<byte[]> bodies(int bytes) {
-        JsonNode schema = resolved(operation().at("/requestBody/content/application~1json/schema"));
         int room = bytes - 1_000;
         String text = "\"€" + "x".repeat(room) + "\"";
         String values = list(Math.min(room / 8, MAX_TOKENS / 4 - 10), _ -> "{\"a\":0}");
@@ -112,14 +152,14 @@ record LargestInputs(JsonNode document, String path, String method) {
         String leaves = list(Math.min(room / 24, MAX_TOKENS / 2 - 100), i -> "\"" + i + "\":0");
         String nested = level.repeat(MAX_DEPTH - 2) + "{" + leaves + "}".repeat(MAX_DEPTH - 1);
         return List.of(
-                padded(field(schema, "string", text), bytes),
-                padded(field(schema, "array", "[" + values + "]"), bytes),
-                padded(field(schema, "object", nested), bytes));
+                padded(field("string", text), bytes),
+                padded(field("array", "[" + values + "]"), bytes),
+                padded(field("object", nested), bytes));
     }
 
     /** An object with the schema's first field of this type, or else its first. */
-    private String field(JsonNode schema, String type, String value) {
-        JsonNode fields = schema.path("properties");
+    private String field(String type, String value) {
+        JsonNode fields = bodyFields();
         String name =
                 fields.propertyNames().stream()
                         .filter(

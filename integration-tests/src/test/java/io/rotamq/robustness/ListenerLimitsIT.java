@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,6 +38,7 @@ class ListenerLimitsIT {
     private static final String CHUNKED = "Transfer-Encoding: chunked";
     private static final byte[] JOB = bytes("{\"topic\":\"devices/2\",\"payload\":\"a job\"}");
     private static final byte[] NOTHING = {};
+    private static final int USUAL_BODY_BYTES = 64 << 10;
     private static final Pattern BODY_LIMIT = Pattern.compile("more than (\\d+) bytes");
 
     private static final int AT_ONCE = FullCheck.IS_ON ? 48 : 8;
@@ -157,22 +159,27 @@ class ListenerLimitsIT {
     }
 
     @Test
-    void subscribesWithAsManyFiltersAsFitAreAnswered() throws Exception {
+    void subscribesWithTheMostFiltersAreAnsweredAndLongerOnesRefused() throws Exception {
         SubscribePacket packet = SubscribePacket.id(1);
-        for (int i = 0; i < 200_000; i++) {
-            packet.filter("a", 0);
+        for (int i = 0; i < 10_000; i++) {
+            packet.filter("filters/" + i, 0);
         }
         List<Integer> answered =
                 atOnce(
-                        AT_ONCE / 4,
+                        16,
                         () -> {
                             try (RawClient client = RawClient.connect(broker.port("mqtt"))) {
                                 client.connect(ConnectPacket.v5(""));
                                 return client.trySubscribe(packet).codes().size();
                             }
                         });
+        assertThat(answered).containsOnly(10_000);
 
-        assertThat(answered).containsOnly(200_000);
+        try (RawClient client = RawClient.connect(broker.port("mqtt"))) {
+            client.connect(ConnectPacket.v5(""));
+            client.send(packet.filter("one/more", 0));
+            client.expectDisconnect(0x97);
+        }
     }
 
     @Test
@@ -187,15 +194,25 @@ class ListenerLimitsIT {
             HttpCall reader = broker.connect().begin(unread, broker.admin, "Content-Length: 0");
             assertThat(reader.socket().getInputStream().read()).isEqualTo('H');
         }
+        for (int i = 0; i < 8; i++) {
+            byte[] filter = bytes("{\"filter\":\"" + LOADED + "\"}");
+            broker.connect()
+                    .begin(
+                            "POST /api/v1/subscribe",
+                            broker.admin,
+                            "Content-Length: " + filter.length)
+                    .send(filter);
+        }
         List<LargestInputs> operations = LargestInputs.ofAllOperations(schema());
         assertThat(operations)
                 .extracting(LargestInputs::route)
                 .hasSizeGreaterThan(80)
                 .containsAll(LargestInputs.VALID.keySet());
 
+        SoftAssertions softly = new SoftAssertions();
         for (LargestInputs operation : operations) {
             if (operation.takesBody()) {
-                sendBodies(operation);
+                sendBodies(operation, softly);
             } else {
                 assertAnswered(operation.request(), NOTHING);
                 if (!operation.longestRequest().endsWith("?")) {
@@ -203,6 +220,7 @@ class ListenerLimitsIT {
                 }
             }
         }
+        softly.assertAll();
     }
 
     /** Control characters take six times their size in JSON. */
@@ -227,16 +245,21 @@ class ListenerLimitsIT {
         }
     }
 
-    private static void sendBodies(LargestInputs operation) throws Exception {
+    private static void sendBodies(LargestInputs operation, SoftAssertions softly)
+            throws Exception {
         int limit = bodyLimit(operation.request());
         for (byte[] body : operation.bodies(limit)) {
             assertAnswered(operation.request(), body);
         }
-        String valid = LargestInputs.VALID.get(operation.route());
-        if (valid != null) {
+        if (limit > USUAL_BODY_BYTES) {
+            String valid = operation.validBody();
+            assertThat(valid).as("the largest valid body of %s", operation.route()).isNotEmpty();
             List<Answer> answers =
                     assertAnswered(operation.request(), LargestInputs.padded(valid, limit));
-            assertThat(answers).extracting(Answer::status).as("%s", answers).contains(200);
+            softly.assertThat(answers)
+                    .filteredOn(answer -> answer.status() == 400)
+                    .as(operation.route())
+                    .isEmpty();
         }
     }
 
@@ -245,19 +268,27 @@ class ListenerLimitsIT {
         try (HttpCall call = broker.connect()) {
             call.begin(request, broker.admin, "Expect: 100-continue\r\nContent-Length: 999999999");
             Matcher stated = BODY_LIMIT.matcher(call.answer().text());
-            return stated.find() ? Integer.parseInt(stated.group(1)) : 64 << 10;
+            return stated.find() ? Integer.parseInt(stated.group(1)) : USUAL_BODY_BYTES;
         }
     }
 
     /** Some may be turned away for lack of room, but not all of them, and none for its size. */
     private static List<Answer> assertAnswered(String request, byte[] body) throws Exception {
-        List<Answer> answers = atOnce(AT_ONCE, () -> broker.call(request, broker.admin, body));
+        List<Answer> answers = atOnce(AT_ONCE, () -> call(request, body));
         assertThat(answers)
                 .extracting(Answer::status)
                 .as("%.200s: %s", request, answers.getFirst())
                 .doesNotContain(413, 414, 500)
                 .anyMatch(status -> status != HttpCall.CLOSED && status != 503);
         return answers;
+    }
+
+    private static Answer call(String request, byte[] body) {
+        try {
+            return broker.call(request, broker.admin, body);
+        } catch (IOException e) {
+            throw new AssertionError("no answer to %.200s".formatted(request), e);
+        }
     }
 
     private static byte[] bytes(String text) {

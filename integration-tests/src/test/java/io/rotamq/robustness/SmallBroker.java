@@ -57,6 +57,7 @@ final class SmallBroker implements AutoCloseable {
                         directory.resolve("data"),
                         BrokerProcess.ADMINISTERED,
                         "admin.tokens-file=" + tokens,
+                        "security.allow-anonymous=true",
                         "websocket.enabled=true",
                         "websocket.port=0",
                         "limits.connect-timeout=2m");

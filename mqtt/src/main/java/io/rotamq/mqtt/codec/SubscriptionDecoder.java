@@ -2,6 +2,7 @@ package io.rotamq.mqtt.codec;
 
 import io.rotamq.mqtt.MqttException;
 import io.rotamq.mqtt.ProtocolVersion;
+import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Subscribe;
 import io.rotamq.mqtt.SubscribeRequest;
 import io.rotamq.mqtt.Unsubscribe;
@@ -15,6 +16,9 @@ import java.util.List;
  */
 final class SubscriptionDecoder {
     private static final long IN_SUBSCRIBE = Property.set(Property.SUBSCRIPTION_ID);
+
+    /** A packet's filters are handled in one turn of a loop, for which other clients wait. */
+    private static final int MAX_FILTERS = 10_000;
 
     private SubscriptionDecoder() {}
 
@@ -31,6 +35,7 @@ final class SubscriptionDecoder {
         }
         List<SubscribeRequest> requests = new ArrayList<>(1);
         while (frame.hasMore()) {
+            checkRoom(requests);
             requests.add(request(version, frame));
         }
         checkNotEmpty(requests);
@@ -48,6 +53,7 @@ final class SubscriptionDecoder {
         }
         List<String> filters = new ArrayList<>(1);
         while (frame.hasMore()) {
+            checkRoom(filters);
             filters.add(frame.string());
         }
         checkNotEmpty(filters);
@@ -77,6 +83,14 @@ final class SubscriptionDecoder {
         }
         return new SubscribeRequest(
                 filter, qos, (options & 4) != 0, (options & 8) != 0, retainHandling);
+    }
+
+    private static void checkRoom(List<?> filters) throws MqttException {
+        if (filters.size() == MAX_FILTERS) {
+            throw new MqttException(
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "the packet has more than " + MAX_FILTERS + " topic filters");
+        }
     }
 
     /** [MQTT-3.8.3-2] [MQTT-3.10.3-2]. */

@@ -16,6 +16,10 @@ final class ListenerSteps {
                             a publish over HTTP gets 413
                             """),
                     step(
+                            "filters-per-packet",
+                            "Send more than 10,000 filters in one SUBSCRIBE or UNSUBSCRIBE",
+                            "Send several packets. The client is now disconnected with 0x97"),
+                    step(
                             "admin-connections",
                             "Keep hundreds of connections to the admin port open",
                             """
