@@ -98,7 +98,9 @@ class StreamEditingTest {
                         "/streams/partial",
                         "{'retention':{'max-messages':5},'subscriptions':[{'share':'g','filter':'partial/#','max-attempts':9}]}");
 
-        assertThat(changed(stream, after)).containsExactly("retention", "subscriptions");
+        assertThat(changed(stream, after))
+                .containsExactly("retention", "subscriptions", "warnings");
+        assertThat(after.path("warnings").toString()).contains("also unfinished ones");
         assertThat(changed(stream.path("retention"), after.path("retention")))
                 .containsExactly("max-messages");
         assertThat(changed(subscription, api.get(path))).containsExactly("max-attempts");
