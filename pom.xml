@@ -80,7 +80,7 @@
     <corretto-crypto.version>2.5.0</corretto-crypto.version>
     <failsafe.version>3.3.2</failsafe.version>
     <grpc.version>1.85.1</grpc.version>
-    <guava.version>33.7.2-android</guava.version>
+    <guava.version>33.7.2-jre</guava.version>
     <httpclient.version>5.6.5</httpclient.version>
     <jackson.version>3.3.0</jackson.version>
     <jetcd.version>0.8.7</jetcd.version>
