@@ -39,7 +39,6 @@ suite workers rest 2 "the runner, the Java library and the examples" \
 suite admin rest 2 "the admin API, the commands and the alerts" "${cluster[@]}" libfaketime curl prometheus
 suite recovery rest 2 "cluster folders, backups and disaster recovery" "${cluster[@]}"
 suite replication rest 2 "Raft groups and replicated brokers" "${cluster[@]}"
-suite faults rest 1 "fault injection and the benchmarks' harness" "${cluster[@]}" "${namespaces[@]}" mosquitto libfaketime curl
 suite compatibility rest 2 "the data and interfaces of earlier releases" "${cluster[@]}" postgresql libfaketime
 suite durability rest 2 "kills, restarts, and full or failing disks" "${cluster[@]}" "${namespaces[@]}" mqtt.js
 suite access rest 2 "TLS, logins and access rules" "${cluster[@]}" mosquitto haproxy gcc libc6-dev libmbedtls-dev
@@ -53,6 +52,8 @@ suite architecture rest 1 "the rules for modules, packages, names and suites"
 suite cold-tier rest 1 "the cold tier on a real S3 server" seaweedfs
 # It counts deliveries, which a link that times out under load repeats.
 suite contract rest $capacity "every kind of group, standalone and on three nodes" "${cluster[@]}"
+# Its commands have one second to stop when a lease ends.
+suite faults rest $capacity "fault injection and the benchmarks' harness" "${cluster[@]}" "${namespaces[@]}" mosquitto libfaketime curl
 # One test compares durations, and Lincheck is many times slower on a busy machine.
 suite timed rest $capacity "large numbers, races between threads, and the archive's start" mosquitto-clients
 suite packages release $capacity "the Debian package, the image and the chart; not in --all" \

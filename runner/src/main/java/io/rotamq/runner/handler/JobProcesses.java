@@ -76,10 +76,12 @@ final class JobProcesses {
 
     /** Sends SIGTERM, and SIGKILL after the delay. Returns when all have ended. */
     void end(Duration killDelay) {
-        if (!look()) {
-            return;
-        }
-        known.forEach(ProcessHandle::destroy);
+        // The search of the session is slow on a busy machine, and a lease leaves little time.
+        List<ProcessHandle> told = withDescendants(Stream.of(leader)).toList();
+        told.forEach(ProcessHandle::destroy);
+        known = told;
+        look();
+        known.stream().filter(each -> !told.contains(each)).forEach(ProcessHandle::destroy);
         await(killDelay, _ -> {});
         // Repeated, since they may fork meanwhile; bounded, since another user's cannot be killed.
         await(killDelay, ProcessHandle::destroyForcibly);
@@ -98,17 +100,19 @@ final class JobProcesses {
         }
     }
 
-    /** Finds those that are running, and says whether there are any. */
-    private boolean look() {
+    /** Finds those that are running. */
+    private void look() {
         known =
-                Stream.concat(known.stream(), sessionMembers())
-                        .distinct()
-                        .filter(JobProcesses::isRunning)
-                        .flatMap(each -> Stream.concat(Stream.of(each), each.descendants()))
+                withDescendants(Stream.concat(known.stream(), sessionMembers()).distinct())
                         .distinct()
                         .filter(JobProcesses::isRunning)
                         .toList();
-        return !known.isEmpty();
+    }
+
+    private static Stream<ProcessHandle> withDescendants(Stream<ProcessHandle> processes) {
+        return processes
+                .filter(JobProcesses::isRunning)
+                .flatMap(each -> Stream.concat(Stream.of(each), each.descendants()));
     }
 
     private Stream<ProcessHandle> sessionMembers() {
