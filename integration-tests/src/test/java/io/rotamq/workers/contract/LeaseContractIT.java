@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whose a job is when the network or a worker fails, at a broker that stays up. */
 @Execution(ExecutionMode.CONCURRENT)
+@ExtendWith(FewAtOnce.class)
 class LeaseContractIT {
     /** For the tests that wait for its end. A busy machine can still renew it. */
     private static final String SHORT_LEASE = "--lease=5s";

@@ -19,6 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** How the workers get in, and what they say if they do not. */
 @Execution(ExecutionMode.CONCURRENT)
+@ExtendWith(FewAtOnce.class)
 @ParameterizedClass
 @EnumSource(names = {"RUNNER", "PYTHON", "NODE"})
 class LoginContractIT {

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -33,6 +34,7 @@ import tools.jackson.databind.JsonNode;
 
 /** What the runner and the packages do alike, at a broker that stays up. */
 @Execution(ExecutionMode.CONCURRENT)
+@ExtendWith(FewAtOnce.class)
 class WorkerContractIT {
     private static final String PACKAGES = "io.rotamq.workers.contract.WorkerKind#packages";
     private static final String LANGUAGES = "io.rotamq.workers.contract.WorkerKind#languages";
