@@ -382,7 +382,7 @@ class StreamsInClusterIT {
     @Order(Order.DEFAULT + 3)
     void aNodeWithoutStorageCannotJoin() {
         assertThatThrownBy(() -> TestBroker.start(nodes.cluster("bare", 1)).close())
-                .hasStackTraceContaining("every node needs storage.enabled");
+                .hasStackTraceContaining("every node of a cluster needs a store");
     }
 
     @Test

@@ -114,7 +114,6 @@ record StorageWiring(
                 .ifPresent(replication -> replication.reportCopy(progress));
     }
 
-    /** A node without storage also answers, so that no backup waits for it. */
     List<ApiModule> backups(Nodes nodes) {
         if (membership == null) {
             return List.of();

@@ -5,13 +5,11 @@ import io.rotamq.config.settings.StreamSettings;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
-import io.rotamq.core.registry.Registry;
 import io.rotamq.core.replica.Slots;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.core.stream.cluster.ClusterStreams;
 import io.rotamq.core.stream.model.Catalog;
-import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
@@ -101,8 +99,6 @@ public final class StreamLifecycle {
                 // Reads the catalog from etcd, of which this node's watch may not have told yet.
                 BlockingCall.<Catalog>of(then -> streams.change(same -> same, then));
             }
-        } else if (cluster != null) {
-            checkNoStreams(cluster.ports().registry());
         }
         Streams.Change merge =
                 current -> ConfiguredStreams.merge(settings.declared(), current).catalog();
@@ -212,33 +208,5 @@ public final class StreamLifecycle {
     private boolean isApplied(Streams.Change change) throws StreamException {
         Catalog current = streams.catalog();
         return change.apply(current).resolve(current, () -> 0).streams().equals(current.streams());
-    }
-
-    /** A node without storage would acknowledge publishes that no stream gets. */
-    private static void checkNoStreams(Registry registry) throws StreamException {
-        BlockingCall<String> value = new BlockingCall<>();
-        registry.read(
-                CatalogVersion.KEY,
-                new Registry.Reading() {
-                    @Override
-                    public void found(Registry.@Nullable Entry entry) {
-                        value.done(entry == null ? "" : entry.value());
-                    }
-
-                    @Override
-                    public void failed(String reason) {
-                        LOG.warn(
-                                "Cannot check whether the cluster has streams, which need storage:"
-                                        + " {}",
-                                reason);
-                        value.done("");
-                    }
-                });
-        String encoded = value.await();
-        if (!encoded.isEmpty()
-                && !DefaultDeadLetters.isAllOf(CatalogVersion.decode(encoded).catalog())) {
-            throw StreamException.conflict(
-                    "the cluster has streams, so every node needs storage.enabled: true");
-        }
     }
 }
