@@ -2,7 +2,7 @@
 import mqtt from "mqtt";
 import { work } from "../../clients/node/src/index.js";
 
-const CONCURRENCY = 64;
+const CONCURRENCY = Number(process.env.SLOTS ?? 64);
 const [mode, group, port, jobs] = process.argv.slice(2);
 const total = Number(jobs);
 const warmUp = Math.floor(total / 10);

@@ -14,7 +14,7 @@ from paho.mqtt.properties import Properties
 
 import rotamq
 
-CONCURRENCY = 64
+CONCURRENCY = int(os.environ.get("SLOTS", "64"))
 mode, group, port, total = sys.argv[1], sys.argv[2], int(sys.argv[3]), int(sys.argv[4])
 done = 0
 warm = (0.0, 0.0)
