@@ -74,7 +74,11 @@ class LostGroupSessionIT {
         first.expectClosed();
         RawClient reconnected = telegraf(broker, id, old);
         awaitRefusal(
-                broker, id, "implementation_specific_error", "topic_filter_invalid", "new filter");
+                broker,
+                id,
+                "implementation_specific_error",
+                "topic_filter_invalid",
+                "present filter");
         if (!killed) {
             reconnected.leave();
         }

@@ -2,6 +2,7 @@ package io.rotamq.core.migration;
 
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.ClusterSessions.Registration;
+import io.rotamq.core.lifecycle.LostSubscriptions;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
 import io.rotamq.core.link.Frame;
@@ -120,12 +121,12 @@ public final class SessionMigration {
             owned.remove(clientId);
         }
         // With a newer epoch here, the requester owned it in between: this node fetches it back.
-        end(entry, from, take);
+        end(entry, from, take, take.discard());
     }
 
     /** The requester begins another session, so the local one ends, if there is any. */
-    private void end(@Nullable SessionEntry entry, String from, Frame.Take take) {
-        if (entry != null && take.discard()) {
+    private void end(@Nullable SessionEntry entry, String from, Frame.Take take, boolean discard) {
+        if (entry != null && discard) {
             sessions.discard(entry);
         } else if (entry != null) {
             copies.fence(entry);
@@ -143,8 +144,8 @@ public final class SessionMigration {
             awaitWatch(from, take);
         } else if (outbound.isCurrent(from, take)) {
             owned.remove(take.clientId());
-            if (take.discard()) {
-                end(entry, from, take);
+            if (take.discard() || LostSubscriptions.needsNewSession(entry)) {
+                end(entry, from, take, true);
             } else {
                 outbound.send(entry, from, take);
                 reconciler.reviewLater(take.clientId());
