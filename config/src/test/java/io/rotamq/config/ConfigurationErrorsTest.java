@@ -160,7 +160,8 @@ class ConfigurationErrorsTest {
         assertThat(errorIn(directory))
                 .isEqualTo(directory + ": cannot read the file: it is a directory");
         Files.write(file(), "mqtt.host: ü".getBytes(StandardCharsets.ISO_8859_1));
-        assertThat(errorIn(file())).isEqualTo(file() + ": the file is not UTF-8 text");
+        assertThat(errorIn(file()))
+                .isEqualTo(file() + ": the file is not UTF-8 text; save it as UTF-8");
     }
 
     @Test

@@ -81,6 +81,7 @@ class LoginHookIT {
                     204 | ``                                            | 0x00
                     200 | {'result': 'allow'}                           | 0x00
                     200 | result=allow&is_superuser=true                | 0x00
+                    200 | result=%61llow&note=é設#&flag                 | 0x00
                     200 | {'result': 'deny'}                            | 0x87
                     200 | {'result': 'ignore'}                          | 0x87
                     200 | {'result': true}                              | 0x87

@@ -40,7 +40,7 @@ class KafkaSetUpIT {
                     --kafka localhost, --kafka-topic t               | is not HOST:PORT
                     --kafka localhost --kafka-topic t -- true        | only one of
                     --kafka localhost --kafka-topic t --order none   | leave --order out
-                    --kafka localhost --kafka-topic t --kafka-config /none | is not a readable file
+                    --kafka localhost --kafka-topic t --kafka-config /none | there is no such file
                     """)
     void aWrongOptionExitsWith2(String arguments, String message) {
         assertThat(refusal(Commands.words(arguments))).contains(message);

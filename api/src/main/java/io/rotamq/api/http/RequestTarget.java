@@ -46,10 +46,19 @@ public record RequestTarget(String rawPath, String path, Map<String, List<String
         if (!QUERY.matcher(raw).matches()) {
             throw new IllegalArgumentException("the query has a character that must be escaped");
         }
-        Map<String, List<String>> query = new LinkedHashMap<>();
         if (raw.chars().filter(each -> each == '&').count() >= MAX_PARAMETERS) {
             throw new IllegalArgumentException("the query has too many parameters");
         }
+        return decodeForm(raw);
+    }
+
+    /**
+     * The values of each field of a query, or of a form, which is encoded alike.
+     *
+     * @throws IllegalArgumentException if an escape is malformed
+     */
+    public static Map<String, List<String>> decodeForm(String raw) {
+        Map<String, List<String>> query = new LinkedHashMap<>();
         // Bytes that are no UTF-8 become U+FFFD, as in the path.
         UrlEncoded.decodeUtf8To(
                 raw,

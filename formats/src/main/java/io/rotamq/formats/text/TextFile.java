@@ -33,12 +33,18 @@ public final class TextFile {
                     file + ": the file exceeds the limit of " + maxMebibytes + " MiB");
         }
         Charset charset = hasUtf16Mark(bytes) ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+        String problem = file + ": the file is not UTF-8 text; save it as UTF-8";
+        String text;
         try {
-            String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-            return text.startsWith("\uFEFF") ? text.substring(1) : text;
+            text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
         } catch (CharacterCodingException e) {
-            throw new IOException(file + ": the file is not " + charset + " text", e);
+            throw new IOException(problem, e);
         }
+        // UTF-16 without its mark can be valid UTF-8, and would become a password that is wrong.
+        if (text.indexOf(0) >= 0) {
+            throw new IOException(problem);
+        }
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 
     private static boolean hasUtf16Mark(byte[] bytes) {

@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * One block of a PEM file (RFC 7468).
  *
+ * <p>Bouncy Castle's reader would slow every command that uses TLS. Its jar is signed, so the JVM
+ * verifies it at each start and leaves it out of the start-up caches. With it (1.87), the first
+ * certificate takes 120 to 165 ms of CPU instead of 22.
+ *
  * @param label such as {@code EC PRIVATE KEY}
  * @param body any headers, then Base64
  */

@@ -8,7 +8,8 @@ import java.util.HexFormat;
 
 /**
  * Wraps PKCS#1 (RFC 8017) and SEC1 (RFC 5915) keys in a PKCS#8 envelope (RFC 5208), the only
- * private key encoding that the JDK reads. The JDK validates the key itself.
+ * private key encoding that the JDK reads. The JDK validates the key itself. {@link PemBlock} says
+ * why this does not use Bouncy Castle.
  */
 final class Pkcs8 {
     private static final int SEQUENCE = 0x30;

@@ -175,7 +175,7 @@ class ConnectionIT {
                     jobs --http http://user:s3cret@127.0.0.1      | must not contain a login
                     jobs --http http://127.0.0.1 -H s3cret        | --header: expected 'Name: value'
                     jobs --http http://127.0.0.1 -H Expect:s3cret | Expect cannot be set
-                    jobs --http http://127.0.0.1 --header-file /  | is not a readable file
+                    jobs --http http://127.0.0.1 --header-file /  | it is a directory
                     jobs --http https://127.0.0.1 --http-ca-file / | cannot read certificates
                     jobs -H a:b -- true                           | need --http
                     jobs/#/a -- true                              | whole levels

@@ -3,9 +3,9 @@ package io.rotamq.runner.database;
 import static io.rotamq.tools.client.OptionValues.require;
 
 import io.rotamq.formats.jni.UnpackedLibraries;
+import io.rotamq.formats.text.TextFile;
 import io.rotamq.runner.postgres.PostgresConnector;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -67,15 +67,14 @@ public final class DatabaseAddress {
 
     private static String password(Path file) throws SQLException {
         try {
-            return Files.readString(file)
-                    .replaceFirst("^\\ufeff", "")
+            return TextFile.read(file, 1)
                     .lines()
                     .filter(line -> !line.isBlank())
                     .findFirst()
                     .orElseThrow(
                             () -> new SQLException("there is no password in " + file, "28000"));
         } catch (IOException e) {
-            throw new SQLException("cannot read the password in " + file + ": " + e, "28000", e);
+            throw new SQLException("--database-password-file: " + e.getMessage(), "28000", e);
         }
     }
 

@@ -1,16 +1,11 @@
 package io.rotamq.runner.database;
 
 import static io.rotamq.tools.client.OptionValues.require;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.runner.output.Output;
 import io.rotamq.runner.output.OutputOptions;
+import io.rotamq.tools.client.OptionValues;
 import io.rotamq.worker.jdbc.JdbcOptions;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +18,6 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code rotamq work} for a database; a picocli mixin. */
 public final class DatabaseOptions implements OutputOptions {
-    private static final int MAX_STATEMENT_BYTES = 1 << 20;
 
     /** A runner never pauses inside a transaction, so a frozen one can lose its locks early. */
     private static final Duration LEASE = Duration.ofSeconds(10);
@@ -117,23 +111,13 @@ public final class DatabaseOptions implements OutputOptions {
         return new DatabaseOutput(
                 address,
                 StatementScanner.scan(
-                        sql != null ? sql : read(Objects.requireNonNull(sqlFile)),
+                        sql != null
+                                ? sql
+                                : OptionValues.text("--sql-file", Objects.requireNonNull(sqlFile)),
                         address.isPostgres()),
                 tablePrefix == null ? options : options.withTablePrefix(tablePrefix),
                 atLeastOnce ? null : Objects.requireNonNullElse(checkpoint, ""),
                 replaced,
                 log);
-    }
-
-    private static String read(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(MAX_STATEMENT_BYTES + 1);
-            require(bytes.length <= MAX_STATEMENT_BYTES, "--sql-file is larger than 1 MiB");
-            return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-        } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("--sql-file " + file + " is not in UTF-8", e);
-        } catch (IOException e) {
-            throw new IllegalArgumentException("cannot read --sql-file " + file + ": " + e, e);
-        }
     }
 }

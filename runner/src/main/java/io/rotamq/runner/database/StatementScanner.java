@@ -43,7 +43,7 @@ final class StatementScanner {
     /** Throws IllegalArgumentException with a message for the user. */
     static JobStatement scan(String text, boolean postgres) {
         require(text.indexOf('\0') < 0, "the statement has a NUL character; is it in UTF-16?");
-        return new StatementScanner(text.replaceFirst("^\\ufeff", ""), postgres).statement();
+        return new StatementScanner(text, postgres).statement();
     }
 
     private JobStatement statement() {

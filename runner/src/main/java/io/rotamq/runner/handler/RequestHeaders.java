@@ -1,11 +1,6 @@
 package io.rotamq.runner.handler;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import io.rotamq.tools.client.OptionValues;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The headers that the user adds to each request, from options and a file. */
 public final class RequestHeaders {
-    private static final int MAX_FILE_BYTES = 64 * 1024;
-
     private final List<String> options;
     private final @Nullable Path file;
     private volatile Map<String, String> values;
@@ -39,7 +32,10 @@ public final class RequestHeaders {
     private static Map<String, String> read(List<String> options, @Nullable Path file) {
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         options.forEach(line -> add(headers, line, "--header"));
-        List<String> lines = file == null ? List.of() : lines(file);
+        List<String> lines =
+                file == null
+                        ? List.of()
+                        : OptionValues.text("--header-file", file).lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i).strip();
             if (!line.isEmpty() && !line.startsWith("#")) {
@@ -47,23 +43,6 @@ public final class RequestHeaders {
             }
         }
         return headers;
-    }
-
-    private static List<String> lines(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
-            if (bytes.length > MAX_FILE_BYTES) {
-                throw new IllegalArgumentException("--header-file: " + file + " is over 64 KiB");
-            }
-            boolean utf16 = bytes.length > 1 && (bytes[0] & bytes[1] & 0xFE) == 0xFE;
-            return new String(bytes, utf16 ? StandardCharsets.UTF_16 : UTF_8)
-                    .replaceFirst("^\\uFEFF", "")
-                    .lines()
-                    .toList();
-        } catch (IOException e) {
-            throw new IllegalArgumentException(
-                    "--header-file: " + file + " is not a readable file", e);
-        }
     }
 
     private static void add(Map<String, String> headers, String line, String source) {

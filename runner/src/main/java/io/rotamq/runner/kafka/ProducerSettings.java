@@ -1,15 +1,8 @@
 package io.rotamq.runner.kafka;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.rotamq.tools.client.OptionValues;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.StringReader;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -24,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param file null for none
  */
 record ProducerSettings(String servers, @Nullable Path file) {
-    private static final int MAX_FILE_BYTES = 1 << 20;
-
     /**
      * Idempotence alone does not keep order: Kafka takes any sequence number from a producer that
      * it does not know yet, so a second request overtakes a first one that it refuses.
@@ -83,30 +74,15 @@ record ProducerSettings(String servers, @Nullable Path file) {
 
     private static Map<String, String> load(Path file) {
         Properties properties = new Properties();
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
-            OptionValues.require(bytes.length <= MAX_FILE_BYTES, "it is larger than 1 MiB");
-            String text = decode(bytes);
-            OptionValues.require(text.indexOf(0) < 0, "it is not text in UTF-8");
-            properties.load(new StringReader(text.replaceFirst("^\\uFEFF", "")));
-        } catch (IOException e) {
-            throw new IllegalArgumentException(
-                    "--kafka-config: " + file + " is not a readable file", e);
-        } catch (IllegalArgumentException e) {
+        String text = OptionValues.text("--kafka-config", file);
+        try {
+            properties.load(new StringReader(text));
+        } catch (IOException | IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "--kafka-config: cannot read " + file + ": " + e.getMessage(), e);
         }
         Map<String, String> given = new HashMap<>();
         properties.forEach((name, value) -> given.put((String) name, (String) value));
         return given;
-    }
-
-    /** Kafka's own tools read Latin-1, and editors write UTF-8. */
-    private static String decode(byte[] bytes) {
-        try {
-            return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-        } catch (CharacterCodingException e) {
-            return new String(bytes, ISO_8859_1);
-        }
     }
 }

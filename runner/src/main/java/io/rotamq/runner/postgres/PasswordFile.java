@@ -1,7 +1,6 @@
 package io.rotamq.runner.postgres;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.rotamq.formats.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,9 +24,7 @@ final class PasswordFile {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
             return null;
         }
-        // Not strictly decoded: a comment in another encoding must not prevent every login.
-        return new String(Files.readAllBytes(file), UTF_8)
-                .replaceFirst("^\\ufeff", "")
+        return TextFile.read(file, 1)
                 .lines()
                 .filter(line -> !line.startsWith("#"))
                 .map(PasswordFile::fields)

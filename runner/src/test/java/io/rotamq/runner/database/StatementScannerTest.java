@@ -50,8 +50,7 @@ class StatementScannerTest {
     @Test
     void takesAFileAsEditorsWriteIt() {
         assertThat(
-                        StatementScanner.scan(
-                                        "\ufeff-- a\r\nSELECT\u00a0:id\u00a0;\r\n\u00a0", true)
+                        StatementScanner.scan("-- a\r\nSELECT\u00a0:id\u00a0;\r\n\u00a0", true)
                                 .parameters())
                 .containsExactly(Parameter.ID);
     }

@@ -63,6 +63,11 @@ final class WorkerSteps {
                             "All of them now use TLS, and an empty password is refused, as by the"
                                     + " runner"),
                     step(
+                            "text-files",
+                            "Give the runner a `.pgpass`, `--kafka-config` or `--header-file` with"
+                                    + " Latin-1 characters, even in a comment",
+                            "Save the file as UTF-8. Otherwise it is refused"),
+                    step(
                             "kafka-time",
                             "Read a job's time from the timestamp of Kafka's records",
                             "Read the header `rotamq-time`, or give `--kafka-timestamp stored`"),

@@ -13,6 +13,11 @@ import io.rotamq.core.port.EventType;
  * length allocates nothing. Outgoing buffers become binary frames [MQTT-6.0.0-1]. Pings are
  * answered here. The end of the WebSocket, orderly or not, is the end of input for MQTT. Owned by
  * the connection's loop.
+ *
+ * <p>Netty's decoder passes a frame on only when it is whole. With a frame of 1 MiB unfinished, it
+ * holds 1 MiB for the connection where this holds nothing, and {@link PartialPacketEviction} could
+ * neither count nor free that. Its codec (4.2.21) also takes more CPU: 94 against 55 ns to read a
+ * frame of 64 bytes, 2,190 against 1,900 ns for 16 KiB, and 144 against 109 ns to write one.
  */
 final class WebSocketFrames extends ChannelDuplexHandler {
     private static final int CONTINUATION = 0x0;

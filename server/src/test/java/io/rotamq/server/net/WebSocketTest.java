@@ -227,6 +227,15 @@ class WebSocketTest {
         assertThat(socket.stream(answers + 2)).hasSize(answers + 2).endsWith(PINGRESP);
     }
 
+    /** Otherwise an unfinished frame would hold memory that no limit on packets counts. */
+    @Test
+    void servesThePacketsOfAFrameThatHasNotEnded() throws IOException {
+        RawWebSocket socket = connected();
+        socket.send(Bytes.hex("82 FF 00 00 01 00 00 00 00 00 00 00 00 00")); // 1 TiB, mask 0
+        socket.send(PINGREQ);
+        assertThat(socket.stream(2)).isEqualTo(PINGRESP);
+    }
+
     @Test
     void takesFragmentsWithAPingBetween() throws IOException {
         RawWebSocket socket = open();

@@ -2,7 +2,6 @@ package io.rotamq.tools.client;
 
 import io.rotamq.formats.tls.PemReader;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,15 +128,7 @@ public final class ConnectionOptions {
 
     /** The secret in a file; throws IllegalArgumentException, naming the option, if it cannot. */
     public static String firstLine(String option, Path file) {
-        try (var in = Files.newInputStream(readable(option, file))) {
-            byte[] head = in.readNBytes(2 * MAX_PASSWORD_BYTES);
-            String text =
-                    StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(head)).toString();
-            return text.replaceFirst("^\\uFEFF", "").lines().findFirst().orElse("");
-        } catch (IOException e) {
-            throw new IllegalArgumentException(
-                    option + ": cannot read " + file + " as UTF-8 text", e);
-        }
+        return OptionValues.text(option, readable(option, file)).lines().findFirst().orElse("");
     }
 
     private static Path readable(String option, Path file) {

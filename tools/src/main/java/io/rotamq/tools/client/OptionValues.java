@@ -1,6 +1,9 @@
 package io.rotamq.tools.client;
 
 import io.rotamq.formats.Numbers;
+import io.rotamq.formats.text.TextFile;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -80,5 +83,14 @@ public final class OptionValues {
     private static IllegalArgumentException malformed(String option, String expected, String text) {
         return new IllegalArgumentException(
                 option + " must be " + expected + ", not '" + text + "'");
+    }
+
+    /** The text of the file that an option names. */
+    public static String text(String option, Path file) {
+        try {
+            return TextFile.read(file, 1);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(option + ": " + e.getMessage(), e);
+        }
     }
 }

@@ -2,9 +2,9 @@ package io.rotamq.server.security.external;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.api.http.RequestTarget;
 import io.rotamq.config.settings.HttpSettings;
 import java.io.IOException;
-import java.net.URLDecoder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -118,12 +118,8 @@ final class Hook {
 
     private static JsonNode form(String text) {
         ObjectNode fields = JSON.createObjectNode();
-        for (String field : text.strip().split("&", -1)) {
-            String[] parts = field.split("=", 2);
-            fields.put(
-                    URLDecoder.decode(parts[0], UTF_8),
-                    parts.length < 2 ? "" : URLDecoder.decode(parts[1], UTF_8));
-        }
+        RequestTarget.decodeForm(text.strip())
+                .forEach((name, values) -> fields.put(name, values.getLast()));
         return fields;
     }
 }
