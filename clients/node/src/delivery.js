@@ -6,9 +6,7 @@ const { printable } = require("./text.js");
 /** @import { UserProperties } from "./connection.js" */
 /** @typedef {{ failed: boolean, value: unknown }} Outcome what the handler has returned or thrown */
 
-const BROKERS = new Set(
-  "stream partition offset key job-id time publisher attempt stream-id ack-timeout-ms rotamq-settle".split(" "),
-);
+const BROKERS = new Set("key job-id time publisher attempt rotamq-settle".split(" "));
 
 /** A publisher may use the broker's names, but its properties come first. @param {string | string[]} values */
 function last(values) {

@@ -73,6 +73,7 @@ class Session {
     const connack = await this.connection.open(address, {
       "rotamq-settle": "explicit",
       "rotamq-lease": this.#settlements.lease.token,
+      "rotamq-properties": "brief",
       "rotamq-concurrency": String(concurrency),
       "rotamq-prefetch": String(prefetch),
     });

@@ -14,9 +14,7 @@ from ._text import printable
 
 Ended = Callable[["Delivery", object, BaseException | None], None]
 
-_BROKERS = frozenset(
-    "stream partition offset key job-id time publisher attempt stream-id ack-timeout-ms rotamq-settle".split()
-)
+_BROKERS = frozenset("key job-id time publisher attempt rotamq-settle".split())
 
 
 @dataclass(slots=True, eq=False)
@@ -44,8 +42,10 @@ class Delivery:
         properties: dict[str, str] = {}
         # A publisher may use the broker's names, but its properties come first.
         for name, value in reversed(getattr(message.properties, "UserProperty", ())):
-            found = brokers if name in _BROKERS and name not in brokers else properties
-            found.setdefault(_with_marks(name), _with_marks(value))
+            if name in _BROKERS and name not in brokers:
+                brokers[name] = _with_marks(value)
+            else:
+                properties.setdefault(_with_marks(name), _with_marks(value))
         job = Job(
             message.payload,
             id=brokers["job-id"],

@@ -13,7 +13,7 @@ from collections import OrderedDict, deque
 from collections.abc import Awaitable, Callable
 from concurrent.futures import Future
 from queue import SimpleQueue
-from typing import Any, NoReturn
+from typing import Any, NoReturn, TypeGuard
 
 from ._delivery import Delivery
 from ._job import Dead, Job, Retry
@@ -172,7 +172,7 @@ class Dispatcher:
             self._loop.call_soon(self._returned, *self._from_threads.popleft())
 
     def _returned(self, delivery: Delivery, result: object, error: BaseException | None) -> None:
-        if isinstance(result, Awaitable | Future):  # as from a lambda around an async function, which has not run yet
+        if _is_pending(result):  # as from a lambda around an async function, which has not run yet
             delivery.returned = False
             self._await(delivery, lambda: result)
         else:
@@ -185,7 +185,7 @@ class Dispatcher:
             await self._let_loop_catch_up(delivery)
             try:
                 result = call()
-                while isinstance(result, Awaitable | Future):  # a handler may return work that is still to be done
+                while _is_pending(result):  # a handler may return work that is still to be done
                     result = await (_result_of(result) if isinstance(result, Future) else result)
             except (Exception, SystemExit) as raised:
                 result, error = None, raised
@@ -233,6 +233,10 @@ class Dispatcher:
         self._totals["abandoned" if delivery.abandoned else outcome] += 1
         delivery.ended(delivery, result, error)
         self._start_jobs()
+
+
+def _is_pending(result: object) -> TypeGuard[Awaitable[object] | Future[object]]:
+    return result is not None and isinstance(result, (Awaitable, Future))
 
 
 async def _result_of(future: Future[object]) -> object:

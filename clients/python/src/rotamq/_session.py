@@ -51,7 +51,8 @@ class Session:
     async def _join(self, address: Address) -> None:
         settings, token = self._settings, self._settlements.lease.token
         capacity = [("rotamq-concurrency", str(settings.concurrency)), ("rotamq-prefetch", str(settings.prefetch))]
-        features = [("rotamq-settle", "explicit"), ("rotamq-lease", token), ("rotamq-bom", "replace")]
+        features = [("rotamq-settle", "explicit"), ("rotamq-lease", token)]
+        features += [("rotamq-bom", "replace"), ("rotamq-properties", "brief")]
         connack = await self.connection.open(address, features + capacity)
         if connack.code:
             raise connack.refusal()

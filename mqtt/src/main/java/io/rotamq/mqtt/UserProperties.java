@@ -104,12 +104,18 @@ public final class UserProperties {
      * The properties without the user properties of this name; the same array if there are none.
      */
     public static byte[] without(byte[] properties, byte[] name) {
-        if (lastIndexOf(properties, name) < 0) {
-            return properties;
-        }
-        ByteBuffer out = ByteBuffer.allocate(properties.length);
-        for (int at = 0; at < properties.length; at = next(properties, at)) {
-            if (!hasName(properties, at, name)) {
+        return lastIndexOf(properties, name) < 0 ? properties : without(properties, 0, name);
+    }
+
+    /** A copy without the user properties that have one of these names, from an index on. */
+    public static byte[] without(byte[] properties, int from, byte[]... names) {
+        ByteBuffer out = ByteBuffer.allocate(properties.length).put(properties, 0, from);
+        for (int at = from; at < properties.length; at = next(properties, at)) {
+            boolean kept = true;
+            for (byte[] name : names) {
+                kept &= !hasName(properties, at, name);
+            }
+            if (kept) {
                 out.put(properties, at, next(properties, at) - at);
             }
         }

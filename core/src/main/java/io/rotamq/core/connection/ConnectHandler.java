@@ -4,6 +4,7 @@ import io.rotamq.core.access.AccessRequest;
 import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.core.access.LoginMethod;
 import io.rotamq.core.durable.Journal;
+import io.rotamq.core.job.BriefProperties;
 import io.rotamq.core.lifecycle.ClusterSessions;
 import io.rotamq.core.lifecycle.ClusterSessions.AcquireCallback;
 import io.rotamq.core.lifecycle.Login;
@@ -29,6 +30,7 @@ import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ConnectProperties;
 import io.rotamq.mqtt.ReasonCode;
+import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.Will;
 import java.util.function.BooleanSupplier;
@@ -389,7 +391,10 @@ public final class ConnectHandler {
                         aliases,
                         requested.requestProblemInformation());
         if (requested.userProperties().contains(new UserProperty("rotamq-bom", "replace"))) {
-            client.transport().replaceByteOrderMarks();
+            client.transport().rewriteProperties(UserProperties::withoutByteOrderMarks);
+        }
+        if (requested.userProperties().contains(BriefProperties.REQUEST)) {
+            client.transport().rewriteProperties(BriefProperties::of);
         }
     }
 

@@ -9,6 +9,7 @@ import io.rotamq.mqtt.Puback;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +30,11 @@ public interface Connection {
             int topicAliasMaximum,
             boolean problemInformation);
 
-    /** From now on the properties of a PUBLISH have U+FDD0 in place of U+FEFF. */
-    default void replaceByteOrderMarks() {}
+    /**
+     * From now on the properties of each PUBLISH pass through this, after any earlier one. It must
+     * neither change its argument nor return more bytes.
+     */
+    default void rewriteProperties(UnaryOperator<byte[]> rewrite) {}
 
     /** Encodes a packet other than PUBLISH; flushed once per loop turn. */
     void send(Packet packet);

@@ -14,7 +14,6 @@ import io.rotamq.mqtt.MqttException;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.ProtocolVersion;
 import io.rotamq.mqtt.Publish;
-import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.codec.PacketEncoder;
 import io.rotamq.server.net.buffer.BurstAllowance;
 import io.rotamq.server.net.buffer.OutboundMemory;
@@ -25,6 +24,8 @@ import java.net.InetSocketAddress;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -66,7 +67,7 @@ final class MqttConnection implements Connection {
     private long counted;
 
     private boolean dirty;
-    private boolean replacesMarks;
+    private @Nullable Function<byte[], byte[]> rewrite;
 
     /** Set when the bound is exceeded, and cleared at the low-water mark. */
     private boolean full;
@@ -108,12 +109,14 @@ final class MqttConnection implements Connection {
     }
 
     @Override
-    public void replaceByteOrderMarks() {
-        replacesMarks = true;
+    public void rewriteProperties(UnaryOperator<byte[]> next) {
+        rewrite = rewrite == null ? next : rewrite.andThen(next);
     }
 
-    private static Publish withoutMarks(Publish publish) {
-        return publish.withProperties(UserProperties.withoutByteOrderMarks(publish.properties()));
+    private Publish rewritten(Publish publish) {
+        return rewrite == null
+                ? publish
+                : publish.withProperties(rewrite.apply(publish.properties()));
     }
 
     private PacketEncoder encoder() {
@@ -198,7 +201,7 @@ final class MqttConnection implements Connection {
             encoder()
                     .publishHead(
                             out,
-                            replacesMarks ? withoutMarks(publish) : publish,
+                            rewritten(publish),
                             packetId,
                             qos,
                             dup,
