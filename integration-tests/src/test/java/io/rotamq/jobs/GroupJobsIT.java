@@ -278,6 +278,7 @@ class GroupJobsIT {
                     job NAME 17                          | 2 | is not the id of a job, such as
                     job NAME 1-0-0                       | 1 | has never had a job 1-0-0
                     job NAME NAME/7/0                    | 1 | has never had a job
+                    job NAME other/0/0                   | 2 | is not in the group's stream, which is
                     job NAME NAME/0/99                   | 1 | has never had a job
                     jobs NAME --skip NAME/0/0            | 1 | is waiting; only a failing job can be skipped
                     jobs NAME --retry all,1-0-0          | 2 | "all" is not the id of a job

@@ -111,6 +111,13 @@ final class DataStore implements Durability, HealthCheck, MetricsSource, AutoClo
             return null;
         }
         StorageSettings settings = settings(configuration);
+        if (replication == null && Files.notExists(settings.directory())) {
+            // The default is relative, so a start in another folder finds none of the earlier data.
+            LOG.info(
+                    "Creating a new store in {}. If this broker has run before, stop it and name"
+                            + " its data directory with --data",
+                    settings.directory().toAbsolutePath());
+        }
         try {
             Supplier<RocksDbStore> unreplicated =
                     () -> openUnreplicated(settings, opener, replication == null);

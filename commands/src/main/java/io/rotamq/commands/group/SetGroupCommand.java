@@ -5,8 +5,12 @@ import io.rotamq.commands.remote.DiscardOption;
 import io.rotamq.commands.remote.JsonApiCommand;
 import io.rotamq.commands.remote.OptionFlags;
 import io.rotamq.commands.terminal.CommandContext;
+import io.rotamq.commands.terminal.Confirmation;
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.commands.terminal.GroupTables;
+import io.rotamq.commands.terminal.Table;
+import io.rotamq.core.stream.model.TopicFilters;
+import io.rotamq.mqtt.topic.TopicFilter;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -73,6 +77,9 @@ final class SetGroupCommand extends JsonApiCommand {
                     "nothing to set (see " + command + " --help)", ExitStatus.USAGE);
         }
         if (group.isSet() && patterns.share == null) {
+            if (patterns.filter != null) {
+                confirmLostTopics(broker, patterns.filter);
+            }
             JsonNode answer =
                     discard.send(consent -> broker.patch(consent.addTo(group.path("")), stated));
             print(waits ? awaitChange(broker, answer) : answer);
@@ -81,6 +88,27 @@ final class SetGroupCommand extends JsonApiCommand {
         Map<String, String> rule = patterns.of(group);
         rule.putAll(stated);
         print(discard.send(consent -> broker.patch(consent.addTo(GroupsCommand.RULES), rule)));
+    }
+
+    /** A mistyped filter would lose what is published until somebody notices. */
+    private void confirmLostTopics(AdminClient broker, String text) throws AdminClient.Failed {
+        if (discard.isGiven() || Confirmation.ofTerminal().isEmpty()) {
+            return;
+        }
+        JsonNode shown = broker.get(GroupsCommand.GROUP, group.query());
+        String prefix = "$share/" + shown.path("share").asString("") + "/";
+        TopicFilter present = TopicFilter.parse(shown.path("filter").asString(""));
+        TopicFilter wanted =
+                TopicFilter.parse(text.substring(text.startsWith(prefix) ? prefix.length() : 0));
+        if (shown.hasNonNull("stream")
+                && present != null
+                && wanted != null
+                && !TopicFilters.covers(wanted, present)) {
+            DiscardOption.confirm(
+                    Table.escapeControls(
+                            "From now on, a message on %s will be no job of this group unless it matches %s."
+                                    .formatted(present, wanted)));
+        }
     }
 
     private JsonNode awaitChange(AdminClient broker, JsonNode first) throws AdminClient.Failed {

@@ -75,6 +75,11 @@ record GroupJobs(Streams streams, StreamDefinition stream, SubscriptionDefinitio
                     Integer.parseInt(origin.group(2)),
                     Long.parseLong(origin.group(3)));
         }
+        if (origin.matches()) {
+            throw StreamException.invalid(
+                    "%s: \"%s\" is not in the group's stream, which is %s"
+                            .formatted(field, Tokens.abbreviate(text), stream.name()));
+        }
         return JobId.parse(token)
                 .orElseThrow(
                         () ->
