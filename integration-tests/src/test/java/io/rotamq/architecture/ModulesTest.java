@@ -122,7 +122,8 @@ class ModulesTest {
                         "javax.net.ssl..",
                         "javax.security.auth.x500..",
                         "org.jspecify..",
-                        "org.bouncycastle..")
+                        "org.bouncycastle..",
+                        "org.snakeyaml.engine.v2.api")
                 .because("the broker and the tools share it")
                 .check(Production.CLASSES);
     }

@@ -9,6 +9,7 @@ import io.rotamq.testkit.Received;
 import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.process.FreePort;
 import java.io.File;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.jar.Attributes;
@@ -81,6 +82,19 @@ class LauncherIT {
     void environmentAndOutputAreUtf8WhenTheLocaleIsNotInstalled(String locale) throws Exception {
         assertThat(succeed(locale + " ROTAMQ_NODE_DATA=größe bin/rotamq config show"))
                 .contains("größe");
+    }
+
+    @Test
+    void aPasswordOnStandardInputMayComeFromAFileSavedOnWindows() throws Exception {
+        Files.writeString(
+                directory.resolve("saved"), "\uFEFFpässwort\r\n", StandardCharsets.UTF_16LE);
+        succeed("bin/rotamq passwd users ann --cost 1 < saved");
+
+        try (TestBroker broker =
+                TestBroker.start("security.users-file=" + directory.resolve("users"))) {
+            ConnectPacket login = ConnectPacket.v5("c").credentials("ann", "pässwort");
+            assertThat(broker.open().tryConnect(login).code()).isZero();
+        }
     }
 
     @Test

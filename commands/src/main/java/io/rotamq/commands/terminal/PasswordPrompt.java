@@ -1,11 +1,10 @@
 package io.rotamq.commands.terminal;
 
-import java.io.ByteArrayOutputStream;
+import io.rotamq.formats.text.TextFile;
+import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -19,10 +18,12 @@ public interface PasswordPrompt {
     /** On the terminal, twice and without echo; without a terminal, a line of standard input. */
     @SuppressWarnings("SystemConsoleNull") // the Javadoc allows null
     static PasswordPrompt fromConsole() {
+        // One reader for all prompts, since it reads ahead.
+        BufferedReader input = TextFile.reader(System.in);
         return prompt -> {
             Console console = System.console();
             if (console == null || !console.isTerminal()) {
-                return readLine();
+                return readLine(input);
             }
             char[] first = console.readPassword("%s", prompt);
             char[] second = console.readPassword("Again: ");
@@ -34,24 +35,9 @@ public interface PasswordPrompt {
     }
 
     /** Decodes strictly: a replacement character would set a password that nobody knows. */
-    private static @Nullable String readLine() throws IOException {
-        // Byte by byte, so that the next line is left for the next prompt.
-        int next = System.in.read();
-        if (next < 0) {
-            return null;
-        }
-        ByteArrayOutputStream line = new ByteArrayOutputStream();
-        for (; next >= 0 && next != '\n'; next = System.in.read()) {
-            line.write(next);
-        }
+    private static @Nullable String readLine(BufferedReader input) throws IOException {
         try {
-            String text =
-                    StandardCharsets.UTF_8
-                            .newDecoder()
-                            .decode(ByteBuffer.wrap(line.toByteArray()))
-                            .toString()
-                            .split("\r", 2)[0];
-            return text.startsWith("\uFEFF") ? text.substring(1) : text;
+            return input.readLine();
         } catch (CharacterCodingException e) {
             throw new IOException("the password on standard input is not UTF-8 text", e);
         }

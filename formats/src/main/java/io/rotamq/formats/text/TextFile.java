@@ -1,15 +1,15 @@
 package io.rotamq.formats.text;
 
+import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
-/** Reads a text file as editors save it: UTF-8, or UTF-8 or UTF-16 with a byte order mark. */
+/** Reads a text file as editors save it: UTF-8, unless a byte order mark says otherwise. */
 public final class TextFile {
     private static final int MIB = 1024 * 1024;
 
@@ -32,11 +32,10 @@ public final class TextFile {
             throw new IOException(
                     file + ": the file exceeds the limit of " + maxMebibytes + " MiB");
         }
-        Charset charset = hasUtf16Mark(bytes) ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
         String problem = file + ": the file is not UTF-8 text; save it as UTF-8";
         String text;
         try {
-            text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            text = reader(new ByteArrayInputStream(bytes)).readAllAsString();
         } catch (CharacterCodingException e) {
             throw new IOException(problem, e);
         }
@@ -44,11 +43,11 @@ public final class TextFile {
         if (text.indexOf(0) >= 0) {
             throw new IOException(problem);
         }
-        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+        return text;
     }
 
-    private static boolean hasUtf16Mark(byte[] bytes) {
-        int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
-        return mark == 0xFEFF || mark == 0xFFFE;
+    /** Decodes a stream as a file is decoded. Reading throws {@link CharacterCodingException}. */
+    public static BufferedReader reader(InputStream in) {
+        return new BufferedReader(new YamlUnicodeReader(in));
     }
 }
