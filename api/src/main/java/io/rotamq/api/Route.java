@@ -1,5 +1,6 @@
 package io.rotamq.api;
 
+import io.rotamq.core.stream.model.StreamException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -8,8 +9,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param path with {@code {name}} for a variable segment
  * @param role the least role needed once tokens are required; null if no token is needed
+ * @param dryRun null if a dry run cannot try this route
  */
-public record Route(String method, String path, @Nullable Role role, Handler handler) {
+public record Route(
+        String method, String path, @Nullable Role role, Handler handler, @Nullable DryRun dryRun) {
     public static final String API = "/api/v1";
 
     /** Runs on a virtual thread and may block. */
@@ -19,9 +22,17 @@ public record Route(String method, String path, @Nullable Role role, Handler han
         Object handle(ApiRequest request) throws ApiException, IOException;
     }
 
+    /** Does to the request's copies what the handler would do to the broker. May block. */
+    @FunctionalInterface
+    public interface DryRun {
+        /** Throws the refusal that the request would get. */
+        void run(DryRunRequest request) throws ApiException, StreamException, IOException;
+    }
+
     /** Viewers may GET; other methods need an admin. */
     public static Route of(String method, String path, Handler handler) {
-        return new Route(method, path, method.equals("GET") ? Role.VIEWER : Role.ADMIN, handler);
+        return new Route(
+                method, path, method.equals("GET") ? Role.VIEWER : Role.ADMIN, handler, null);
     }
 
     public static Route get(String path, Handler handler) {
@@ -58,7 +69,11 @@ public record Route(String method, String path, @Nullable Role role, Handler han
     }
 
     public Route requiring(@Nullable Role least) {
-        return new Route(method, path, least, handler);
+        return new Route(method, path, least, handler, dryRun);
+    }
+
+    public Route withDryRun(DryRun trial) {
+        return new Route(method, path, role, handler, trial);
     }
 
     public boolean isApi() {

@@ -33,7 +33,6 @@ import io.rotamq.server.disk.DiskMonitor;
 import io.rotamq.server.doctor.DoctorRoutes;
 import io.rotamq.server.drain.DrainRoutes;
 import io.rotamq.server.drain.NodeDrain;
-import io.rotamq.server.dryrun.DryRunRoutes;
 import io.rotamq.server.explain.ExplainRoutes;
 import io.rotamq.server.explain.TraceRoutes;
 import io.rotamq.server.folder.EtcdMetrics;
@@ -151,7 +150,6 @@ final class AdminWiring {
                         events,
                         drain::status);
         GroupDirectory groups = new GroupDirectory(node, sharing, streams, acl);
-        add(_ -> new DryRunRoutes(groups, sharing, streams));
         List<MetricsSource> sources = metrics(streams, groups);
         Nodes nodes = nodes(services.membership());
         FileMonitor files = new FileMonitor(nodes, sharedFiles);

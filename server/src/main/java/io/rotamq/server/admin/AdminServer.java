@@ -112,12 +112,14 @@ public final class AdminServer {
             Services services,
             List<ApiModule> modules) {
         List<ApiModule> all = new ArrayList<>();
+        RouteTable table = new RouteTable();
         all.add(new BaseRoutes(phase, sources, services));
         if (services.streams() != null) {
             all.add(new StreamRoutes(services.streams()));
+            all.add(new DryRunRoutes(table, services.streams()));
         }
         all.addAll(modules);
-        serving = new Serving(new Router(all, () -> access), services.events());
+        serving = new Serving(new Router(table, all, () -> access), services.events());
     }
 
     /** The route table; empty before {@link #serve}. */

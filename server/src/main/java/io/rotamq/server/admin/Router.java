@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The route table. Every request passes through it: match, authorize, validate, reserve memory,
- * handle, audit. Any thread.
+ * Every request passes through it: match, authorize, validate, reserve memory, handle, audit. Any
+ * thread.
  */
 final class Router {
     private static final Logger LOG = LoggerFactory.getLogger(Router.class);
@@ -36,22 +36,21 @@ final class Router {
     /** For a page of a thousand items, or one message. Routes that need more say so. */
     private static final int ANSWER_BYTES = 512 << 10;
 
-    private final List<Route> routes = new ArrayList<>();
-    private final Map<String, PathPattern> patterns = new LinkedHashMap<>();
+    private final RouteTable table;
     private final OpenApiDocument document;
     private final Supplier<AccessPolicy> access;
 
-    Router(List<ApiModule> modules, Supplier<AccessPolicy> access) {
+    Router(RouteTable table, List<ApiModule> modules, Supplier<AccessPolicy> access) {
+        this.table = table;
         this.access = access;
-        OpenApiDocument described = new OpenApiDocument(modules, routes);
+        OpenApiDocument described = new OpenApiDocument(modules, table.routes());
         this.document = described;
-        modules.forEach(module -> routes.addAll(module.routes()));
-        routes.add(Route.get(Route.API + "/openapi.json", _ -> described.json()));
-        routes.forEach(route -> patterns.computeIfAbsent(route.path(), PathPattern::of));
+        modules.forEach(module -> module.routes().forEach(table::add));
+        table.add(Route.get(Route.API + "/openapi.json", _ -> described.json()));
     }
 
     List<Route> routes() {
-        return List.copyOf(routes);
+        return table.routes();
     }
 
     void handle(Exchange http) throws IOException {
@@ -94,23 +93,21 @@ final class Router {
     }
 
     private Object dispatch(Exchange http) throws ApiException, IOException {
-        List<String> path = PathPattern.split(http.target().path());
-        for (var pattern : patterns.entrySet()) {
-            Map<String, String> variables = pattern.getValue().match(path);
-            if (variables != null) {
-                Route route = select(pattern.getKey(), http);
-                ApiRequest request =
-                        new ApiRequest(
-                                http,
-                                route,
-                                variables,
-                                () -> access.get().authorize(route, source(http)));
-                checkQuery(route, http.target().query());
-                reserveMemory(route, request.caller(), http);
-                return run(route, request, http);
-            }
+        RouteTable.Match match = table.match(http.target().path());
+        if (match == null) {
+            throw ApiException.notFound(
+                    "there is no such route; see " + Route.API + "/openapi.json");
         }
-        throw ApiException.notFound("there is no such route; see " + Route.API + "/openapi.json");
+        Route route = select(match.routes(), http);
+        ApiRequest request =
+                new ApiRequest(
+                        http,
+                        route,
+                        match.variables(),
+                        () -> access.get().authorize(route, source(http)));
+        checkQuery(route, http.target().query());
+        reserveMemory(route, request.caller(), http);
+        return run(route, request, http);
     }
 
     /** Probes and the dashboard's files wait for nothing. */
@@ -123,17 +120,15 @@ final class Router {
         }
     }
 
-    private Route select(String path, Exchange http) throws ApiException {
+    private static Route select(List<Route> routes, Exchange http) throws ApiException {
         List<String> allowed = new ArrayList<>();
         for (Route route : routes) {
-            if (route.path().equals(path)) {
-                allowed.add(route.method());
-                if (route.method().equals("GET") && !route.isApi()) {
-                    allowed.add("HEAD");
-                }
-                if (allowed.contains(http.method())) {
-                    return route;
-                }
+            allowed.add(route.method());
+            if (route.method().equals("GET") && !route.isApi()) {
+                allowed.add("HEAD");
+            }
+            if (allowed.contains(http.method())) {
+                return route;
             }
         }
         http.header("Allow", String.join(", ", allowed));

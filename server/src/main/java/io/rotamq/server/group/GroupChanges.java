@@ -51,7 +51,7 @@ public record GroupChanges(GroupDirectory groups) {
     /**
      * Creates the durable group that {@code share} and {@code filter} name, with all its options.
      */
-    public Pools.Creation create(Map<String, String> named) throws ApiException, IOException {
+    Pools.Creation create(Map<String, String> named) throws ApiException, IOException {
         Map<String, String> options = new LinkedHashMap<>(named);
         String share = options.remove("share");
         String filter = options.remove("filter");
@@ -80,13 +80,13 @@ public record GroupChanges(GroupDirectory groups) {
                 pool.stream(), pool.subscription(), pool.created(), pool.streamCreated(), warnings);
     }
 
-    public List<String> set(SubscriptionFilter group, Map<String, String> options)
+    List<String> set(SubscriptionFilter group, Map<String, String> options)
             throws ApiException, IOException {
         return set(groups.current(GroupName.of(group)), options);
     }
 
     /** Deletes a durable group with its unfinished jobs. */
-    public void discard(SubscriptionFilter group) throws StreamException {
+    void discard(SubscriptionFilter group) throws StreamException {
         pools().delete(groups.current(GroupName.of(group)).subscription(), true);
     }
 

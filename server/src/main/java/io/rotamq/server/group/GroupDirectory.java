@@ -2,6 +2,7 @@ package io.rotamq.server.group;
 
 import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiRequest;
+import io.rotamq.api.DryRunRequest;
 import io.rotamq.api.Refusals;
 import io.rotamq.api.consent.Loss;
 import io.rotamq.api.deadletter.DeadLetterService;
@@ -61,8 +62,15 @@ public final class GroupDirectory {
     }
 
     /** The same broker with other definitions, for a dry run. */
-    public GroupDirectory with(Sharing rules, StreamService service) {
+    GroupDirectory with(Sharing rules, StreamService service) {
         return new GroupDirectory(node, rules, service, acl);
+    }
+
+    /** Changes the copies of a dry run. */
+    GroupChanges copy(DryRunRequest request) {
+        DryRunRequest.Copies copies = request.copies();
+        StreamService service = copies.of(streams, StreamService::dryRun);
+        return new GroupChanges(copies.of(this, _ -> with(sharing.dryRun(), service)));
     }
 
     /** A change, which is made on a copy of the definitions first. */

@@ -2,6 +2,7 @@ package io.rotamq.server.group;
 
 import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiRequest;
+import io.rotamq.api.DryRunRequest;
 import io.rotamq.api.Refusals;
 import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -50,5 +51,19 @@ record GroupName(String share, String filter) {
     @Override
     public String toString() {
         return "$share/" + share + "/" + filter;
+    }
+
+    /** A dry run names a group by both its share name and its filter. */
+    static SubscriptionFilter subscriptionOf(DryRunRequest request) throws ApiException {
+        SubscriptionFilter group =
+                SubscriptionFilter.parse(
+                        "$share/%s/%s"
+                                .formatted(
+                                        request.query("share").orElse(""),
+                                        request.query("filter").orElse("")));
+        if (group == null) {
+            throw ApiException.badRequest("query: needs the group's share and filter");
+        }
+        return group;
     }
 }

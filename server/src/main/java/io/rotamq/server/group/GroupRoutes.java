@@ -4,6 +4,7 @@ import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiJson;
 import io.rotamq.api.ApiModule;
 import io.rotamq.api.ApiRequest;
+import io.rotamq.api.DryRunRequest;
 import io.rotamq.api.NodeQuery;
 import io.rotamq.api.Nodes;
 import io.rotamq.api.Route;
@@ -86,7 +87,7 @@ public final class GroupRoutes implements ApiModule {
         return List.of(
                 Route.get("/api/v1/groups", this::list),
                 on("GET", GROUP, this::details),
-                on("PATCH", GROUP, this::update),
+                on("PATCH", GROUP, this::update).withDryRun(this::updateCopy),
                 on("POST", GROUP + "/pause", (name, request) -> pause(name, request, true)),
                 on("POST", GROUP + "/resume", (name, request) -> pause(name, request, false)),
                 on("POST", GROUP + "/seek", this::seek),
@@ -193,6 +194,12 @@ public final class GroupRoutes implements ApiModule {
                                         ? backlogLosses().of(copy -> copy.set(name, options))
                                         : groups.losses(options, copy -> copy.set(name, options)),
                         () -> set(name, request, options));
+    }
+
+    private void updateCopy(DryRunRequest request)
+            throws ApiException, StreamException, IOException {
+        groups.copy(request)
+                .set(GroupName.subscriptionOf(request), ApiJson.flat(request.body(), true));
     }
 
     private ObjectNode set(GroupName name, ApiRequest request, Map<String, String> options)

@@ -1,6 +1,7 @@
 package io.rotamq.server.group;
 
 import io.rotamq.api.ApiException;
+import io.rotamq.api.ApiJson;
 import io.rotamq.api.ApiModule;
 import io.rotamq.api.ApiRequest;
 import io.rotamq.api.Nodes;
@@ -38,8 +39,10 @@ public final class PoolRoutes implements ApiModule {
     @Override
     public List<Route> routes() {
         return List.of(
-                Route.post("/api/v1/groups", this::create),
-                Route.delete("/api/v1/group", deletion::delete));
+                Route.post("/api/v1/groups", this::create)
+                        .withDryRun(r -> groups.copy(r).create(ApiJson.flat(r.body(), false))),
+                Route.delete("/api/v1/group", deletion::delete)
+                        .withDryRun(r -> groups.copy(r).discard(GroupName.subscriptionOf(r))));
     }
 
     @Override

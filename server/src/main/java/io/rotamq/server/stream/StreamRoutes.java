@@ -4,6 +4,7 @@ import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiJson;
 import io.rotamq.api.ApiModule;
 import io.rotamq.api.ApiRequest;
+import io.rotamq.api.DryRunRequest;
 import io.rotamq.api.Refusals;
 import io.rotamq.api.Route;
 import io.rotamq.api.consent.Consent;
@@ -72,16 +73,16 @@ public final class StreamRoutes implements ApiModule {
                                                 .map(StreamOptionViews::field)
                                                 .toList())));
         on("GET", STREAMS, this::list);
-        on("POST", STREAMS, r -> view(streams.create(body(r))));
+        on("POST", STREAMS, r -> view(streams.create(body(r))), r -> copy(r).create(r.bodyAsMap()));
         on("GET", STREAM, r -> view(streams.status(name(r))));
-        on("PATCH", STREAM, this::update);
-        on("DELETE", STREAM, this::delete);
+        on("PATCH", STREAM, this::update, r -> copy(r).update(r.path("stream"), r.bodyAsMap()));
+        on("DELETE", STREAM, this::delete, r -> copy(r).delete(r.path("stream")));
         on("GET", STREAM + "/messages", this::read);
         on("GET", STREAM + "/search", this::search);
         on("GET", SUBSCRIPTIONS, this::listSubscriptions);
         on("POST", SUBSCRIPTIONS, r -> saved(name(r), streams.subscribe(name(r), body(r))));
         on("GET", SUBSCRIPTION, r -> view(name(r), streams.status(name(r), group(r))));
-        on("DELETE", SUBSCRIPTION, this::unsubscribe);
+        on("DELETE", SUBSCRIPTION, this::unsubscribe, this::unsubscribeInCopy);
     }
 
     @Override
@@ -96,6 +97,14 @@ public final class StreamRoutes implements ApiModule {
 
     private void on(String method, String path, Action action) {
         routes.add(Route.of(method, path, request -> handle(action, request)));
+    }
+
+    private void on(String method, String path, Action action, Route.DryRun dryRun) {
+        routes.add(Route.of(method, path, request -> handle(action, request)).withDryRun(dryRun));
+    }
+
+    private StreamService copy(DryRunRequest request) {
+        return request.copies().of(streams, StreamService::dryRun);
     }
 
     private static Object handle(Action action, ApiRequest request)
@@ -231,6 +240,14 @@ public final class StreamRoutes implements ApiModule {
                                         group.toString(),
                                         "dropped",
                                         streams.unsubscribe(name, group)));
+    }
+
+    private void unsubscribeInCopy(DryRunRequest request) throws StreamException {
+        StreamService copy = copy(request);
+        String name = request.path("stream");
+        String filter = request.query("filter").orElse(null);
+        copy.unsubscribe(
+                name, copy.definition(name).subscription(request.path("share"), filter).group());
     }
 
     /** The stream of delayed messages has no dry run, and can be deleted only when it is empty. */
