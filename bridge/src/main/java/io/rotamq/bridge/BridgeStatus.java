@@ -33,11 +33,6 @@ public record BridgeStatus(
         List<String> addresses,
         List<Topic> topics) {
 
-    /** A node of an earlier release sends no notices. */
-    public BridgeStatus {
-        notices = Objects.requireNonNullElse(notices, List.of());
-    }
-
     /** Of the nodes' views of one bridge, the one with the first of these is shown. */
     public enum State {
         CONNECTED,
@@ -109,13 +104,8 @@ public record BridgeStatus(
 
     /** On this node since its start. */
     public record Counts(
-            long sent, long received, long deadLettered, long connections, Long sessionsLost) {
-        static final Counts NONE = new Counts(0, 0, 0, 0, 0L);
-
-        /** A node of an earlier release does not count lost sessions. */
-        public Counts {
-            sessionsLost = Objects.requireNonNullElse(sessionsLost, 0L);
-        }
+            long sent, long received, long deadLettered, long connections, long sessionsLost) {
+        static final Counts NONE = new Counts(0, 0, 0, 0, 0);
     }
 
     /** One entry of {@code topics}, as each side subscribes to it. */

@@ -1,5 +1,6 @@
 package io.rotamq.server;
 
+import java.util.Objects;
 import io.rotamq.api.ApiModule;
 import io.rotamq.api.Nodes;
 import io.rotamq.config.settings.Configuration;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Opens the store, with the cluster membership that may replicate it, and restores a node from it.
  *
- * @param data null if storage is disabled
+ * @param data null if storage is disabled, which a node of a cluster cannot do
  * @param membership null on a standalone broker
  */
 record StorageWiring(
@@ -118,16 +119,15 @@ record StorageWiring(
         if (membership == null) {
             return List.of();
         }
-        ClusterReplication replication = membership.replication();
+        DataStore store = Objects.requireNonNull(data);
+        ClusterReplication replication = Objects.requireNonNull(membership.replication());
         ClusterBackup backup =
                 new ClusterBackup(
                         nodes,
-                        data == null ? null : data.unreplicated(),
-                        replication == null ? Optional::empty : replication::running,
+                        store.unreplicated(),
+                        replication::running,
                         configuration.storeDirectory().resolveSibling("backup-in-progress"));
-        if (data != null) {
-            data.backUpWith(backup);
-        }
+        store.backUpWith(backup);
         return List.of(backup);
     }
 

@@ -109,12 +109,7 @@ public final class ExplainCommand extends JsonApiCommand {
         if (answer.path("more-subscribers").asLong(0) > 0) {
             printLine("  and " + answer.path("more-subscribers") + " more subscribers");
         }
-        // A broker of an earlier release names only its one stream.
-        for (JsonNode stored :
-                answer.has("streams")
-                        ? answer.path("streams")
-                        : answer.path("stored").asOptional().filter(JsonNode::isObject).stream()
-                                .toList()) {
+        for (JsonNode stored : answer.path("streams")) {
             printLine(
                     "  stored in stream %s, partition %s, with key %s"
                             .formatted(

@@ -66,10 +66,6 @@ public final class AdminClient implements AutoCloseable {
             return httpStatus == 403;
         }
 
-        public boolean isNotFound() {
-            return httpStatus == 404;
-        }
-
         public boolean isConflict() {
             return httpStatus == 409;
         }

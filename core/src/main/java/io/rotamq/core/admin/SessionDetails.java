@@ -15,33 +15,27 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A session with its subscriptions.
- *
- * @param activity null in the answer of a node that runs an earlier release
- */
+/** A session with its subscriptions. */
 public record SessionDetails(
-        SessionStatus status, List<Options> subscriptions, @Nullable Activity activity) {
+        SessionStatus status, List<Options> subscriptions, Activity activity) {
     private static final int MAX_JOBS = 100;
 
     /**
      * What the client has done here.
      *
-     * @param limit null in the answer of an earlier release
      * @param traffic of its current connection, or else its last
-     * @param jobs the longest-running ones; null in the answer of a node that runs an earlier
-     *     release
+     * @param jobs the longest-running ones
      */
     public record Activity(
             @Nullable String listener,
             @Nullable String certificate,
             long queuedBytes,
             PagedUsage disk,
-            @Nullable QueueLimit limit,
+            QueueLimit limit,
             Traffic traffic,
             Map<String, Long> drops,
             @Nullable RateStatus rateLimit,
-            @Nullable List<UnsettledJob> jobs) {}
+            List<UnsettledJob> jobs) {}
 
     /** One subscription, as it was granted. */
     public record Options(

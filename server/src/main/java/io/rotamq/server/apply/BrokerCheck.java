@@ -35,11 +35,10 @@ final class BrokerCheck {
         try {
             answer = broker.post(PATH, Map.of("requests", requests));
         } catch (AdminClient.Failed e) {
-            if (!e.isForbidden() && !e.isNotFound()) {
+            if (!e.isForbidden()) {
                 throw e;
             }
-            plan.goOnUnchecked(
-                    e.isForbidden() ? e.getMessage() : "it runs an earlier release of RotaMQ");
+            plan.goOnUnchecked(e.getMessage());
             return;
         }
         JsonNode accepted = answer.path("accepted");

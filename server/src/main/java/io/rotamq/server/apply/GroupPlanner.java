@@ -147,7 +147,7 @@ final class GroupPlanner {
     }
 
     /** Those that leave a shared stream come first, because it may then be the last one's own. */
-    void changeExisting() throws ConfigurationException, AdminClient.Failed {
+    void changeExisting() throws ConfigurationException {
         plan.catalog().streams().forEach(each -> streams.add(each.name()));
         List<Existing> staying = new ArrayList<>();
         for (Existing each : existing) {
@@ -216,7 +216,7 @@ final class GroupPlanner {
         }
     }
 
-    private void change(Existing group) throws ConfigurationException, AdminClient.Failed {
+    private void change(Existing group) throws ConfigurationException {
         StreamDefinition stream = streamOf(group);
         boolean own =
                 isFree(stream.name())
@@ -364,7 +364,7 @@ final class GroupPlanner {
 
     /** The file may go on naming a stream that the group has left by a change. */
     private void checkStream(Existing group, boolean own, boolean moves)
-            throws ConfigurationException, AdminClient.Failed {
+            throws ConfigurationException {
         String present = group.present().stream();
         String named = group.wanted().stream();
         Declaration<DeclaredGroup> declared = group.declared();
@@ -387,13 +387,6 @@ final class GroupPlanner {
             throw declared.error(
                     "stream: with another filter, key or number of partitions, the group leaves stream %s for one of its own; remove this line"
                             .formatted(present));
-        }
-        if (moves
-                && !group.isNew()
-                && !broker.get(BrokerState.GROUP, query(group.group())).has("change")) {
-            throw declared.error(
-                    "this broker cannot change the filter, key or partitions of a group; upgrade"
-                            + " it, or give the group another name");
         }
     }
 

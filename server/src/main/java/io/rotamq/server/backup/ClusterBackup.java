@@ -55,7 +55,7 @@ public final class ClusterBackup implements ApiModule {
     /**
      * Registers the queries that the nodes ask each other.
      *
-     * @param unreplicated the node's own store; null if it is replicated, or there is none
+     * @param unreplicated the node's own store; null if it is replicated
      * @param staging a directory beside the stores, which is emptied now
      */
     public ClusterBackup(

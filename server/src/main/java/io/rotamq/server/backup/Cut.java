@@ -112,7 +112,7 @@ record Cut(List<Part> parts, Set<String> known, List<String> warnings) {
         String cause =
                 silent.isEmpty()
                         ? ""
-                        : " (down, starting or of an earlier release: %s)"
+                        : " (down or starting: %s)"
                                 .formatted(String.join(", ", silent));
         List<String> warnings = new ArrayList<>();
         if (!missing.isEmpty()) {

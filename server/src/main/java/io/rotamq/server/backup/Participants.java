@@ -57,7 +57,6 @@ final class Participants {
         end = Call.of(nodes, "end", Attempt.class, Done.class, own::end);
     }
 
-    /** A node of an earlier release knows no such query, and so counts as unreachable. */
     Answers<Report> survey(Attempt attempt) {
         try {
             return survey.askAll(attempt);

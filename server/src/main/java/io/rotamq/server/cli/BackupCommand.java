@@ -34,7 +34,7 @@ import tools.jackson.databind.JsonNode;
         })
 final class BackupCommand extends JsonApiCommand {
     /** The answer follows the last byte, which may come from another node. */
-    static final Duration PATIENCE = Duration.ofHours(24);
+    private static final Duration PATIENCE = Duration.ofHours(24);
 
     @Parameters(
             index = "0",

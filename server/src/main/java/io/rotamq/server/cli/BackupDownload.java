@@ -34,9 +34,6 @@ final class BackupDownload {
     private final Duration idle;
     private final CommandContext context;
 
-    /** False for 1.0.0, which is silent until the archive is ready, and counts it by itself. */
-    private boolean heartbeats = true;
-
     BackupDownload(AdminClient broker, Duration idle, CommandContext context) {
         this.broker = broker;
         this.idle = idle;
@@ -65,15 +62,7 @@ final class BackupDownload {
     }
 
     private HttpResponse<InputStream> request() throws AdminClient.Failed {
-        try {
-            return broker.open(ROUTE, Map.of(ArchiveHandler.IDLE_SECONDS, idle.toSeconds()), idle);
-        } catch (AdminClient.Failed e) {
-            if (e.status() != ExitStatus.USAGE) {
-                throw e;
-            }
-            heartbeats = false;
-            return broker.open(ROUTE, Map.of(), BackupCommand.PATIENCE);
-        }
+        return broker.open(ROUTE, Map.of(ArchiveHandler.IDLE_SECONDS, idle.toSeconds()), idle);
     }
 
     private void receive(HttpResponse<InputStream> response, Path part) throws IOException {
@@ -81,13 +70,7 @@ final class BackupDownload {
         try (timeout;
                 InputStream in = response.body();
                 OutputStream out = Files.newOutputStream(part)) {
-            long size =
-                    heartbeats
-                            ? awaitArchive(in, timeout)
-                            : response.headers()
-                                    .firstValueAsLong(BackupArchive.SIZE_HEADER)
-                                    .orElse(0);
-            copy(in, out, size, timeout);
+            copy(in, out, awaitArchive(in, timeout), timeout);
         } catch (IOException e) {
             if (!timeout.hasExpired()) {
                 throw e;
@@ -137,7 +120,7 @@ final class BackupDownload {
     }
 
     private void confirm(JsonNode manifest) {
-        if (!heartbeats || !manifest.path("warnings").isEmpty()) {
+        if (!manifest.path("warnings").isEmpty()) {
             return;
         }
         try {

@@ -24,7 +24,7 @@ public final class Demotion {
         STOP
     }
 
-    /** {@code replication} is null on a standalone broker, and on a node without storage. */
+    /** {@code replication} is null on a standalone broker. */
     public Demotion(@Nullable ClusterReplication replication, NodeServices services) {
         this.replication = replication;
         this.services = services;

@@ -43,7 +43,7 @@ public final class FileMonitor implements MetricsSource, AutoCloseable {
     /**
      * A comparison at one moment.
      *
-     * @param skipped the nodes that did not reply, or run an older release
+     * @param skipped the nodes that did not reply
      */
     public record Check(List<String> compared, List<String> skipped, List<FileProblem> problems) {}
 

@@ -89,12 +89,11 @@ final class NetworkChecks {
         all.put("admin.port", configuration.admin());
         ClusterSettings cluster = configuration.cluster();
         String host = cluster.link().host();
-        boolean replicates = cluster.enabled() && configuration.storage().enabled();
         all.put("cluster.link.port", new Listener(cluster.enabled(), host, cluster.link().port()));
         all.put(
                 "cluster.replication.port",
                 new Listener(
-                        replicates && cluster.replication().replicas() > 1,
+                        cluster.enabled() && cluster.replication().replicas() > 1,
                         host,
                         cluster.replication().port()));
         for (Peer self : cluster.peers().find(cluster.node()).stream().toList()) {

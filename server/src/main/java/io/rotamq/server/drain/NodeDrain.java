@@ -108,12 +108,11 @@ public final class NodeDrain implements MetricsSource {
                 "rotamq_drain_disconnects_total",
                 "Clients that were disconnected to drain this node",
                 disconnects.sum());
-        DrainStatus.Restart restart = status.restart();
         sink.gauge(
                 "rotamq_drain_restart_safe",
                 "1 while this node is drained, and its restart would cost no majority that the"
                         + " cluster can keep",
-                restart != null && restart.safe() ? 1 : 0);
+                status.restart().safe() ? 1 : 0);
     }
 
     /** One drain, under the lock of its {@link NodeDrain}. */

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param refusal why this node would refuse the publish
  * @param session null unless the client's session is on this node
  * @param moreGroups matching groups beyond those listed
- * @param subscribers null if a client is of interest, and from a node of an earlier release
+ * @param subscribers null if a client is of interest
  * @param stream where a stream would store the message
- * @param streams the same for each, if there are several; no node of an earlier release asks then
+ * @param streams the same for each, if there are several
  */
 record NodeExplanation(
         boolean hasPublisher,

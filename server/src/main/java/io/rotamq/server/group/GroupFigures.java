@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param longestRunning how long {@code slowestMember} has had its oldest job
  * @param jobTime the recent mean; negative if unknown
  * @param runnable jobs that run or could start now
- * @param delays missing in the answer of a node that runs an earlier release
  */
 record GroupFigures(
         long backlog,
@@ -51,12 +50,6 @@ record GroupFigures(
                     longer.silence,
                     longer.silentMember);
         }
-    }
-
-    GroupFigures {
-        delays =
-                Objects.requireNonNullElse(
-                        delays, new Delays(oldest, longestRunning, slowestMember));
     }
 
     static GroupFigures of(GroupSnapshot group) {

@@ -247,8 +247,7 @@ final class GroupReport {
                         : durable != null && durable.standby();
         long inFlight = view.path("in-flight").asLong(0);
         double running = view.path("longest-running-seconds").asDouble(0);
-        // A node that runs an earlier release knows it only for a plain group.
-        double silence = view.path("silent-seconds").asDouble(running);
+        double silence = view.path("silent-seconds").asDouble(0);
         if (durable != null && durable.running() > 0) {
             inFlight = durable.running();
             running = GroupFigures.seconds((double) durable.oldestAge());

@@ -189,9 +189,7 @@ public final class HistoryRoutes implements ApiModule {
         view.put("time", time);
         view.put("backlog", point.backlog());
         view.put("sent", rounded(point.sent()));
-        if (point.failed() != null) {
-            view.put("failed", rounded(point.failed()));
-        }
+        view.put("failed", rounded(point.failed()));
         if (point.jobMillis() != null) {
             view.put("job-seconds", Math.round(point.jobMillis() * 1e3) / 1e6);
         }

@@ -6,8 +6,7 @@ import org.jspecify.annotations.Nullable;
  * A backlog at the end of an interval, and the messages per second during it. Its JSON form is
  * protocol between nodes.
  *
- * @param failed attempts that workers rejected or did not answer in time; null from a node of an
- *     earlier release
+ * @param failed attempts that workers rejected or did not answer in time
  * @param jobMillis the recent mean time of a group's jobs; null if unknown
  */
 record Point(
@@ -16,9 +15,9 @@ record Point(
         double sent,
         double redispatched,
         double dropped,
-        @Nullable Double failed,
+        double failed,
         @Nullable Double jobMillis) {
-    static final Point ZERO = new Point(0, 0, 0, 0, 0, 0.0, null);
+    static final Point ZERO = new Point(0, 0, 0, 0, 0, 0, null);
 
     /** The slower node's job time stands for both, as in the group's own figures. */
     Point plus(Point other) {
@@ -32,7 +31,7 @@ record Point(
                 sent + other.sent,
                 redispatched + other.redispatched,
                 dropped + other.dropped,
-                failed == null || other.failed == null ? null : failed + other.failed,
+                failed + other.failed,
                 slower);
     }
 }

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  * @param rate as the operator wrote it; null unless the node drains
  * @param clients those that are still connected
  * @param finishing the workers among them that get no further jobs, and are waited for
- * @param restart null from a node of an earlier release, which does not check that
  */
 public record DrainStatus(
         boolean draining,
@@ -17,7 +16,7 @@ public record DrainStatus(
         int clients,
         int finishing,
         long disconnected,
-        @Nullable Restart restart) {
+        Restart restart) {
     public static final DrainStatus OFF =
             new DrainStatus(
                     false,

@@ -300,10 +300,9 @@ final class KeyPurge {
             int partition = in.integer();
             from = in.number();
             end = in.number();
-            // A cursor from an earlier release has neither flag.
-            found = !in.hasMore() || in.flag();
+            found = in.flag();
             // A purge that went on from a dry run would skip what that had only counted.
-            ours &= dryRun == (in.hasMore() && in.flag());
+            ours &= dryRun == in.flag();
             while (current < places.size()
                     && (places.get(current).stream().id() != id
                             || places.get(current).partition() != partition)) {

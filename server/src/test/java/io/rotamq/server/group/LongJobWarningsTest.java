@@ -37,19 +37,6 @@ class LongJobWarningsTest {
                 .containsExactly("stuck_job");
     }
 
-    @Test
-    void theWorkersOfAnOlderNodeCountAsSilent() {
-        GroupFigures older =
-                ApiJson.MAPPER.readValue(
-                        """
-                        {"backlog": 1, "in-flight": 1, "oldest": 9, "longest-running": 7,
-                         "slowest-member": "w", "job-time": 1.0, "runnable": 1}
-                        """,
-                        GroupFigures.class);
-
-        assertThat(older.delays()).isEqualTo(new Delays(9, 7, "w"));
-    }
-
     /** Of a group with a job that has run for an hour, and another that waits. */
     private static List<Problem> problems(double jobTime, Delays delays) {
         GroupFigures load = new GroupFigures(1, 1, HOUR, HOUR, "w", jobTime, 2, delays);

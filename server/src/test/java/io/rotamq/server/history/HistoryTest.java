@@ -106,13 +106,9 @@ class HistoryTest {
     }
 
     @Test
-    void readsThePointOfANodeThatKnowsNoFailures() {
-        Point earlier =
-                ApiJson.MAPPER.readValue(
-                        "{\"backlog\":1,\"received\":0,\"sent\":2,\"redispatched\":0,\"dropped\":0}",
-                        Point.class);
-        assertThat(new Point(1, 0, 2, 0, 0, 3.0, 40.0).plus(earlier))
-                .isEqualTo(new Point(2, 0, 4, 0, 0, null, 40.0));
+    void addsThePointsOfTwoNodes() {
+        assertThat(new Point(1, 0, 2, 0, 0, 3, 40.0).plus(new Point(1, 0, 2, 0, 0, 1, null)))
+                .isEqualTo(new Point(2, 0, 4, 0, 0, 4, 40.0));
     }
 
     private static Figures figures(long backlog, long delivered) {

@@ -23,7 +23,7 @@ public final class Decoder {
         this.at = from;
     }
 
-    /** Whether an optional field follows that earlier releases did not write. */
+    /** Whether an optional field follows. */
     public boolean hasMore() {
         return at < in.length;
     }

@@ -105,7 +105,7 @@ final class MessageCodec {
         }
     }
 
-    /** The tags come last, where an older node that has joined meanwhile ignores them. */
+    /** The tags and the wanted places come last, and only if there are any. */
     private static void writeAppend(Encoder out, Append append) {
         out.number(append.partition())
                 .number(append.incarnation())
@@ -143,8 +143,8 @@ final class MessageCodec {
                 in.integer(),
                 in.number(),
                 in.constant(AppendResult.values()),
-                in.hasMore() && in.flag(),
-                in.hasMore() ? in.list(in::number) : List.of(),
+                in.flag(),
+ in.list(in::number),
                 in.hasMore() ? in.list(() -> readPlaced(in)) : List.of());
     }
 
@@ -157,7 +157,7 @@ final class MessageCodec {
         long incarnation = in.number();
         long sequence = in.number();
         List<byte[]> records = in.list(in::bytes);
-        long previous = in.hasMore() ? in.number() : 0;
+        long previous = in.number();
         List<byte[]> tags = in.hasMore() ? in.list(in::bytes) : List.of();
         List<Integer> wanted = in.hasMore() ? in.list(in::integer) : List.of();
         if (wanted.stream().anyMatch(index -> index < 0 || index >= records.size())) {
@@ -276,9 +276,8 @@ final class MessageCodec {
                         in.flag(),
                         in.flag(),
                         in.flag());
-        // Earlier releases end here.
         members.consumers()
-                .replaceAll(each -> in.hasMore() && in.flag() ? each.wantingDetails() : each);
+                .replaceAll(each -> in.flag() ? each.wantingDetails() : each);
         List<ConsumerInfo> consumers = members.consumers();
         while (in.hasMore()) {
             int index = in.integer();

@@ -27,8 +27,7 @@ public sealed interface PeerMessage {
      * A batch for a partition's leader; a retry has the same incarnation and sequence.
      *
      * @param previous the sequence of an unanswered batch that must be stored first; 0 if none
-     * @param wanted the indexes of the records whose place is asked for, which earlier releases
-     *     ignore
+     * @param wanted the indexes of the records whose place is asked for
      */
     record Append(
             int partition,
@@ -42,7 +41,7 @@ public sealed interface PeerMessage {
     /**
      * If a batch is stored, so are those before it.
      *
-     * @param pipelined the leader obeys {@link Append#previous}, which earlier releases ignore
+     * @param pipelined the sender may have several batches under way, ordered by {@link Append#previous}
      * @param refused the records of those batches that a limit kept out: the batch's sequence times
      *     {@code AppendFilter.MAX_RECORDS}, plus the record's index
      * @param placed of this batch's wanted records; none if it was stored by an earlier request
@@ -67,11 +66,7 @@ public sealed interface PeerMessage {
         DISK_FULL
     }
 
-    /**
-     * The sender's partitions, for retention limits of the whole stream.
-     *
-     * @param ranges empty from a release that sends only sizes
-     */
+    /** The sender's partitions, for retention limits of the whole stream. */
     record Sizes(List<StreamStatus.PartitionStatus> partitions, List<RecordRange> ranges)
             implements PeerMessage {
         public List<RecordRange> rangesOf(StreamStatus.PartitionStatus size) {

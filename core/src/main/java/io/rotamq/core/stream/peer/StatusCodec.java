@@ -1,5 +1,6 @@
 package io.rotamq.core.stream.peer;
 
+import java.util.function.BiFunction;
 import io.rotamq.core.stream.idle.WorkerActivity;
 import io.rotamq.core.stream.model.GateFigure;
 import io.rotamq.core.stream.model.JobStatus;
@@ -39,7 +40,6 @@ public final class StatusCodec {
                             List.of(SubscriptionCounter.values()),
                             counter -> out.number(each.count(counter)));
                 });
-        // Last, since older nodes neither send nor read it.
         out.list(
                 status.subscriptions(),
                 each -> writeJobs(out.number(each.definition().id()), each.jobs()));
@@ -78,45 +78,24 @@ public final class StatusCodec {
         List<Optional<SubscriptionStatus>> subscriptions =
                 in.list(() -> readSubscription(in, stream));
         Map<Long, JobStatus> jobs = new HashMap<>();
-        if (in.hasMore()) {
-            in.list(() -> Map.entry(in.number(), readJobs(in)))
-                    .forEach(each -> jobs.put(each.getKey(), each.getValue()));
-        }
+        in.list(() -> Map.entry(in.number(), readJobs(in)))
+                .forEach(each -> jobs.put(each.getKey(), each.getValue()));
         Map<GateFigure, Long> gate = new EnumMap<>(GateFigure.class);
-        Iterator<Long> figures = (in.hasMore() ? in.list(in::number) : List.<Long>of()).iterator();
+        Iterator<Long> figures = in.list(in::number).iterator();
         for (GateFigure figure : GateFigure.values()) {
             if (figures.hasNext()) {
                 gate.put(figure, figures.next());
             }
         }
-        if (in.hasMore()) {
-            Iterator<Optional<SubscriptionStatus>> each = subscriptions.iterator();
-            subscriptions = in.list(() -> withFailing(each.next(), in.list(() -> readFailing(in))));
-        }
-        KeySample keys = in.hasMore() ? new KeySample(in.integer(), in.integer()) : KeySample.NONE;
-        if (in.hasMore()) {
-            in.list(() -> Map.entry(in.number(), in.list(() -> readActivity(in))))
-                    .forEach(
-                            each ->
-                                    jobs.computeIfPresent(
-                                            each.getKey(), (_, old) -> old.with(each.getValue())));
-        }
-        Map<Long, Long> waiting = new HashMap<>();
-        if (in.hasMore()) {
-            in.list(() -> Map.entry(in.number(), in.number()))
-                    .forEach(each -> waiting.put(each.getKey(), each.getValue()));
-        }
-        if (in.hasMore()) {
-            Iterator<PartitionStatus> each = partitions.iterator();
-            partitions = in.list(() -> withPurged(each.next(), in.number()));
-        }
-        if (in.hasMore()) {
-            in.list(() -> Map.entry(in.number(), in.list(() -> readAway(in))))
-                    .forEach(
-                            each ->
-                                    jobs.computeIfPresent(
-                                            each.getKey(),
-                                            (_, old) -> old.withAway(each.getValue())));
+        Iterator<Optional<SubscriptionStatus>> subscription = subscriptions.iterator();
+        subscriptions = in.list(() -> withFailing(subscription.next(), in.list(() -> readFailing(in))));
+        KeySample keys = new KeySample(in.integer(), in.integer());
+        amend(in, jobs, () -> in.list(() -> readActivity(in)), JobStatus::with);
+        amend(in, jobs, in::number, JobStatus::withOldestWaiting);
+        Iterator<PartitionStatus> partition = partitions.iterator();
+        partitions = in.list(() -> withPurged(partition.next(), in.number()));
+        if (in.hasMore()) { // the previous release ends here
+            amend(in, jobs, () -> in.list(() -> readAway(in)), JobStatus::withAway);
         }
         return new StreamStatus(
                 stream,
@@ -124,20 +103,19 @@ public final class StatusCodec {
                 partitions,
                 subscriptions.stream()
                         .flatMap(Optional::stream)
-                        .map(each -> withJobs(each, jobs, waiting))
+                        .map(each -> each.with(jobs.getOrDefault(each.definition().id(), JobStatus.NONE)))
                         .toList(),
                 List.of(),
                 gate,
                 keys);
     }
 
-    /** An older node does not say whether its oldest job runs. */
-    private static SubscriptionStatus withJobs(
-            SubscriptionStatus status, Map<Long, JobStatus> jobs, Map<Long, Long> waiting) {
-        long id = status.definition().id();
-        return status.with(
-                jobs.getOrDefault(id, JobStatus.NONE)
-                        .withOldestWaiting(waiting.getOrDefault(id, status.oldestAge())));
+    /** Reads one more field of each subscription's jobs. */
+    private static <T> void amend(
+            Decoder in, Map<Long, JobStatus> jobs, Supplier<T> field, BiFunction<JobStatus, T, JobStatus> with) {
+        for (Map.Entry<Long, T> each : in.list(() -> Map.entry(in.number(), field.get()))) {
+            jobs.computeIfPresent(each.getKey(), (_, old) -> with.apply(old, each.getValue()));
+        }
     }
 
     private static Optional<SubscriptionStatus> withFailing(
@@ -254,7 +232,7 @@ public final class StatusCodec {
 
     static PeerMessage.Sizes readSizes(Decoder in) {
         return new PeerMessage.Sizes(
-                readPartitions(in, null), in.hasMore() ? in.list(() -> readRange(in)) : List.of());
+                readPartitions(in, null), in.list(() -> readRange(in)));
     }
 
     private static RecordRange readRange(Decoder in) {

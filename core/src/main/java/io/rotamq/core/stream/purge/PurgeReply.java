@@ -10,7 +10,7 @@ import java.util.TreeMap;
  *
  * @param jobs the unfinished jobs among the records, over all subscriptions
  * @param next where the next step begins; at or after {@code end} if none is needed
- * @param jobsByGroup by {@code $share/name/filter}; empty from an earlier release
+ * @param jobsByGroup by {@code $share/name/filter}
  */
 public record PurgeReply(
         long records, long jobs, long next, long end, Map<String, Long> jobsByGroup) {

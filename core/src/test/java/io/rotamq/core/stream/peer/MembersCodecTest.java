@@ -7,9 +7,9 @@ import io.rotamq.core.stream.peer.PeerMessage.Members;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Earlier releases announce their consumers without saying which want the details of jobs. */
+/** A node announces its consumers in the form that the previous release reads. */
 class MembersCodecTest {
-    private static final byte[] RELEASED = {'M', 7, 1, 5, 1, 'w', 0, 1, 3, 0, 0, 0, 0};
+    private static final byte[] RELEASED = {'M', 7, 1, 5, 1, 'w', 0, 1, 3, 0, 0, 0, 0, 1};
 
     private static Members members(boolean details) {
         return new Members(
@@ -23,21 +23,16 @@ class MembersCodecTest {
     }
 
     @Test
-    void aConsumerOfAnEarlierReleaseWantsNone() {
-        assertThat(MessageCodec.read(new Decoder(RELEASED))).isEqualTo(members(false));
-    }
-
-    @Test
-    void theRequestFollowsTheFieldsThatEarlierReleasesRead() {
+    void aConsumerSaysThatItWantsTheDetailsOfJobs() {
         Encoder out = new Encoder();
         MessageCodec.write(out, members(true));
 
-        assertThat(out.toBytes()).startsWith(RELEASED);
+        assertThat(out.toBytes()).isEqualTo(RELEASED);
         assertThat(MessageCodec.read(new Decoder(out.toBytes()))).isEqualTo(members(true));
     }
 
     @Test
-    void soDoesTheNameOfAConsumersCheckpoints() {
+    void theNameOfAConsumersCheckpointsFollows() {
         List<ConsumerInfo> named =
                 List.of(new ConsumerInfo(5, "w", List.of(), true, "second", null));
         Members members = new Members(7, named, List.of(3L), List.of(), false, false, false);

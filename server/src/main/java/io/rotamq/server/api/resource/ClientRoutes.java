@@ -56,8 +56,8 @@ public final class ClientRoutes implements ApiModule {
 
     record NodePage(List<SessionStatus> items, long total, @Nullable String end) {}
 
-    /** No session or one. An earlier release reports no refusals. */
-    record Found(List<SessionDetails> sessions, @Nullable List<Refusal> refusals) {}
+    /** No session or one. */
+    record Found(List<SessionDetails> sessions, List<Refusal> refusals) {}
 
     record Refused(List<Refusal> items) {}
 
@@ -264,7 +264,7 @@ public final class ClientRoutes implements ApiModule {
         }
         Stream<ObjectNode> refused =
                 newestFirst(
-                        answers, found -> Objects.requireNonNullElse(found.refusals(), List.of()));
+                        answers, Found::refusals);
         return shown.putPOJO("refusals", refused.toList())
                 .putPOJO("unreachable", answers.unreachable());
     }
@@ -289,9 +289,7 @@ public final class ClientRoutes implements ApiModule {
     private static ObjectNode view(String node, SessionDetails session) {
         ObjectNode view =
                 view(node, session.status()).putPOJO("subscriptions", session.subscriptions());
-        if (session.activity() != null) {
-            view.setAll(ApiJson.MAPPER.<ObjectNode>valueToTree(session.activity()));
-        }
+        view.setAll(ApiJson.MAPPER.<ObjectNode>valueToTree(session.activity()));
         return view;
     }
 

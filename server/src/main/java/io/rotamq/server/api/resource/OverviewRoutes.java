@@ -53,7 +53,11 @@ public final class OverviewRoutes implements ApiModule {
             Admission admission,
             Supplier<RebalanceStatus> rebalance) {}
 
-    /** A node of an older release leaves out the nullable figures that it does not have. */
+    /**
+     * One node's part of the overview.
+     *
+     * @param retained null from a node of the previous release
+     */
     public record NodeStatus(
             String node,
             String version,
@@ -65,16 +69,16 @@ public final class OverviewRoutes implements ApiModule {
             long backlog,
             long memoryBytes,
             long memoryLimit,
-            @Nullable Long diskBytes,
-            @Nullable Long diskLimit,
+            long diskBytes,
+            long diskLimit,
             Map<String, Long> counters,
             Map<String, Long> dropped,
-            @Nullable List<LossView> losses,
-            @Nullable Resources resources,
-            @Nullable List<NodeCertificates.Status> certificates,
+            List<LossView> losses,
+            Resources resources,
+            List<NodeCertificates.Status> certificates,
             DrainStatus drain,
             RebalanceStatus rebalance,
-            @Nullable List<AdmissionStatus> admission,
+            List<AdmissionStatus> admission,
             @Nullable RetainedStatus retained) {}
 
     record Login(String name, String role, boolean tokens, String node, String version) {}
