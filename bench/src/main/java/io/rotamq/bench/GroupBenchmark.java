@@ -2,10 +2,12 @@ package io.rotamq.bench;
 
 import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.durable.MessageRef;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.Meter;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.share.Backpressure;
 import io.rotamq.core.share.Dispatcher;
 import io.rotamq.core.share.Group;
@@ -82,7 +84,8 @@ public class GroupBenchmark {
                         Choice.of(strategy),
                         usual.offlineMembers(),
                         usual.backlog(),
-                        usual.maximumMembers());
+                        usual.maximumMembers(),
+                        GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
         group = new Group("g", filter, 0, settings);
         for (int i = 0; i < members; i++) {
             Worker worker = new Worker("worker-" + i);

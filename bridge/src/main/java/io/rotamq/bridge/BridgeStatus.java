@@ -8,7 +8,6 @@ import io.rotamq.config.parser.NumericTypes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,10 +3,12 @@ package io.rotamq.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.share.GroupSnapshot.ConnectionSnapshot;
 import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
 import java.util.ArrayList;
@@ -89,7 +91,8 @@ class ClusterChurnTest {
                             settings.choice(),
                             settings.offlineMembers(),
                             GroupSettings.DEFAULTS.backlog(),
-                            100);
+                            100,
+                            GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
             world = new ClusterWorld(seed, 2, roomy, true, NODES);
         }
 

@@ -2,9 +2,11 @@ package io.rotamq.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.RetryPolicy;
 import org.junit.jupiter.api.Test;
 
 /** Cases of sessions and members that change their node which the simulation of several found. */
@@ -77,7 +79,8 @@ class ClusterNodeChangeTest {
                         Choice.DEFAULT,
                         OfflineMembers.KEEP,
                         GroupSettings.DEFAULTS.backlog(),
-                        100);
+                        100,
+                        GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
         ClusterWorld busy = new ClusterWorld(1, 2, keep, true, "n1", "n2");
         ClusterClient member = new ClusterClient(busy.box("n2").node, 0, "m");
         member.connect(1, 3_600).stuck().subscribe(GROUP, 1);

@@ -32,7 +32,7 @@ class ClusterSizeTest {
         box.cluster().onSlotsExhausted(warned::add);
         others.watch(new Deaf());
         for (int i = 0; i < Cluster.MAXIMUM_PEERS; i++) {
-            NodeRecord record = new NodeRecord(1, "nowhere:" + i, 1, "test");
+            NodeRecord record = new NodeRecord(1, "nowhere:" + i, 1, "test", "", 0);
             write(Write.put(key(i), record.toString(), false));
         }
         world.settle();

@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
 import io.rotamq.core.port.GroupSettings.Overflow;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.SharingSettings;
 import io.rotamq.core.session.Session;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What happens to credit and order in moments that a simulation meets only now and then. */
@@ -214,7 +218,14 @@ class CreditTest {
                                                 ? OfflineMembers.KEEP
                                                 : OfflineMembers.SKIP,
                                         new BacklogLimits(
-                                                Overflow.SLOW, 1_000, 1 << 20, 1_000, 500, 30_000),
-                                        1_000)));
+                                                Overflow.SLOW,
+                                                1_000,
+                                                1 << 20,
+                                                1_000,
+                                                500,
+                                                30_000,
+                                                Set.of(BacklogLimit.values())),
+                                        1_000,
+                                        GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE))));
     }
 }

@@ -6,9 +6,11 @@ import io.rotamq.core.DurableBroker.Peer;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.SharingSettings;
 import io.rotamq.core.port.Store.Kind;
 import org.junit.jupiter.api.Test;
@@ -60,7 +62,8 @@ class DurableBoundsTest {
                                 Choice.of(StrategyName.EXCLUSIVE),
                                 GroupSettings.DEFAULTS.offlineMembers(),
                                 GroupSettings.DEFAULTS.backlog(),
-                                GroupSettings.DEFAULTS.maximumMembers())));
+                                GroupSettings.DEFAULTS.maximumMembers(),
+                                GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE))));
     }
 
     private static CoreSettings sessions(int maximumSubscriptions, long memory, long queuedAge) {

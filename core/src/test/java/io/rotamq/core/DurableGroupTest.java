@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.DurableBroker.Peer;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.InitialPick;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.RoutingKey.Topic;
 import io.rotamq.core.port.SharingSettings;
 import io.rotamq.core.port.Store.Kind;
@@ -254,7 +256,9 @@ class DurableGroupTest {
                                                 byTopic,
                                                 OfflineMembers.SKIP,
                                                 GroupSettings.DEFAULTS.backlog(),
-                                                GroupSettings.DEFAULTS.maximumMembers()))));
+                                                GroupSettings.DEFAULTS.maximumMembers(),
+                                                GroupOptions.DEFAULTS.with(
+                                                        RetryPolicy.IMMEDIATE)))));
         keyed.peer(0, "a").connect().subscribe(GROUP, 1);
         Peer busy = keyed.peer(0, "busy").connect(false, 0, null);
         Peer idle = keyed.peer(1, "idle").connect(false, 0, null);

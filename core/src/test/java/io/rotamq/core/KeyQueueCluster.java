@@ -2,8 +2,10 @@ package io.rotamq.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.RetryPolicy;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -26,7 +28,8 @@ final class KeyQueueCluster {
                     SharedWorld.settings(StrategyName.KEY_SHARED).choice(),
                     GroupSettings.DEFAULTS.offlineMembers(),
                     GroupSettings.DEFAULTS.backlog(),
-                    100);
+                    100,
+                    GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
 
     final ClusterWorld world;
     final Map<String, ClusterClient> members = new LinkedHashMap<>();

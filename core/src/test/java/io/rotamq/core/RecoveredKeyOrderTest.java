@@ -3,9 +3,11 @@ package io.rotamq.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.link.Frame;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.registry.RendezvousHash;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,7 +22,8 @@ class RecoveredKeyOrderTest {
                     Choice.of(StrategyName.KEY_SHARED),
                     GroupSettings.OfflineMembers.SKIP,
                     GroupSettings.DEFAULTS.backlog(),
-                    GroupSettings.DEFAULTS.maximumMembers());
+                    GroupSettings.DEFAULTS.maximumMembers(),
+                    GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
 
     @Test
     void aRefusedMessageKeepsItsPlaceAmongThoseInDoubt() {

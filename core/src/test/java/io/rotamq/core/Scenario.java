@@ -2,7 +2,9 @@ package io.rotamq.core;
 
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.CoreSettings.Overlap;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.InitialPick;
@@ -14,6 +16,7 @@ import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.port.SharingSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
@@ -141,8 +144,10 @@ record Scenario(
                         roomy || random.nextBoolean() ? 1 << 20 : 2_000,
                         random.nextInt(3) == 0 ? 1 + random.nextInt(8) : messages,
                         1 + random.nextInt(Math.min(10, messages)),
-                        1_000L * (1 + random.nextInt(30))),
-                random.nextInt(4) == 0 ? 1 + random.nextInt(4) : 1_000);
+                        1_000L * (1 + random.nextInt(30)),
+                        Set.of(BacklogLimit.values())),
+                random.nextInt(4) == 0 ? 1 + random.nextInt(4) : 1_000,
+                GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
     }
 
     private static Choice choice(SplittableRandom random) {
@@ -175,14 +180,16 @@ record Scenario(
                             before.choice(),
                             other.offlineMembers(),
                             other.backlog(),
-                            other.maximumMembers());
+                            other.maximumMembers(),
+                            GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
             default ->
                     new GroupSettings(
                             before.rule(),
                             other.choice(),
                             before.offlineMembers(),
                             before.backlog(),
-                            before.maximumMembers());
+                            before.maximumMembers(),
+                            GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
         };
     }
 

@@ -1,18 +1,22 @@
 package io.rotamq.core;
 
 import io.rotamq.core.port.CoreSettings;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.InitialPick;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.port.SharingSettings;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.Group;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * A node with one or two shards and one kind of group: members on the first shard, the publisher on
@@ -55,8 +59,10 @@ final class SharedWorld {
                 "test",
                 new Choice(strategy, InitialPick.HASH_CLIENTID, RoutingKey.BY_TOPIC),
                 offline,
-                new BacklogLimits(overflow, 1_000, 1 << 20, lane, 500, 30_000),
-                3);
+                new BacklogLimits(
+                        overflow, 1_000, 1 << 20, lane, 500, 30_000, Set.of(BacklogLimit.values())),
+                3,
+                GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
     }
 
     /** A member with so much window, on the first shard. */

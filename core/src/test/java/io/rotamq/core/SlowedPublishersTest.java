@@ -3,12 +3,16 @@ package io.rotamq.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.RetryPolicy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -54,8 +58,10 @@ class SlowedPublishersTest {
                                     bytes,
                                     keyMessages,
                                     Math.min(messages, 500),
-                                    SLOW_LIMIT),
-                            3));
+                                    SLOW_LIMIT,
+                                    Set.of(BacklogLimit.values())),
+                            3,
+                            GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE)));
         }
     }
 

@@ -2,9 +2,11 @@ package io.rotamq.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.registry.RendezvousHash;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,7 +20,8 @@ class StalledKeyOwnerTest {
                     Choice.of(StrategyName.KEY_SHARED),
                     GroupSettings.OfflineMembers.SKIP,
                     GroupSettings.DEFAULTS.backlog(),
-                    GroupSettings.DEFAULTS.maximumMembers());
+                    GroupSettings.DEFAULTS.maximumMembers(),
+                    GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
 
     @Test
     void theKeyStaysLockedAlthoughNoPeerReportsIt() {

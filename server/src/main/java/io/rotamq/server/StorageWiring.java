@@ -1,6 +1,5 @@
 package io.rotamq.server;
 
-import java.util.Objects;
 import io.rotamq.api.ApiModule;
 import io.rotamq.api.Nodes;
 import io.rotamq.config.settings.Configuration;
@@ -19,6 +18,7 @@ import io.rotamq.server.stream.StreamService;
 import io.rotamq.server.stream.lifecycle.StreamLifecycle;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

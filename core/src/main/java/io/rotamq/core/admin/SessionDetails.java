@@ -16,8 +16,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A session with its subscriptions. */
-public record SessionDetails(
-        SessionStatus status, List<Options> subscriptions, Activity activity) {
+public record SessionDetails(SessionStatus status, List<Options> subscriptions, Activity activity) {
     private static final int MAX_JOBS = 100;
 
     /**

@@ -45,11 +45,7 @@ public record SubscriptionRecord(
             boolean retainAsPublished,
             boolean explicitSettlement,
             boolean jobDetails,
-            Enrollment enrollment) {
-        public Options(int qos, boolean noLocal, boolean retainAsPublished) {
-            this(qos, noLocal, retainAsPublished, false, false, Enrollment.NONE);
-        }
-    }
+            Enrollment enrollment) {}
 
     public void put(Batch batch) {
         ClientChoice choice = options.enrollment().choice();

@@ -38,33 +38,6 @@ public record GroupSettings(
                         .with(GroupOption.HIGH_WATER, backlog.highWater()));
     }
 
-    /** With the default of every other option. */
-    public GroupSettings(
-            String rule,
-            Choice choice,
-            OfflineMembers offlineMembers,
-            BacklogLimits backlog,
-            int maximumMembers,
-            RetryPolicy retry) {
-        this(
-                rule,
-                choice,
-                offlineMembers,
-                backlog,
-                maximumMembers,
-                GroupOptions.DEFAULTS.with(retry));
-    }
-
-    /** With immediate and unlimited redelivery. */
-    public GroupSettings(
-            String rule,
-            Choice choice,
-            OfflineMembers offlineMembers,
-            BacklogLimits backlog,
-            int maximumMembers) {
-        this(rule, choice, offlineMembers, backlog, maximumMembers, RetryPolicy.IMMEDIATE);
-    }
-
     public <T> T get(GroupOption<T> option) {
         return options.get(option);
     }
@@ -199,24 +172,6 @@ public record GroupSettings(
                     Math.min(options.get(GroupOption.HIGH_WATER), maximum),
                     options.get(GroupOption.SLOW_LIMIT),
                     fixed);
-        }
-
-        /** With all limits fixed. */
-        public BacklogLimits(
-                Overflow overflow,
-                int maximumMessages,
-                long maximumBytes,
-                int maximumLaneMessages,
-                int highWater,
-                long slowLimit) {
-            this(
-                    overflow,
-                    maximumMessages,
-                    maximumBytes,
-                    maximumLaneMessages,
-                    highWater,
-                    slowLimit,
-                    Set.of(BacklogLimit.values()));
         }
 
         /** Backlog size at which withheld acknowledgements are released. */

@@ -24,15 +24,6 @@ public record NodeRecord(
     /** That of the previous release, the oldest that a running cluster may mix with. */
     private static final int OLDEST_PEER_LEVEL = 5;
 
-    public NodeRecord(
-            long incarnation, String address, int protocol, String software, String adopter) {
-        this(incarnation, address, protocol, software, adopter, 0);
-    }
-
-    public NodeRecord(long incarnation, String address, int protocol, String software) {
-        this(incarnation, address, protocol, software, "");
-    }
-
     /** Whether it only hands over a dead process's state, and serves no clients. */
     public boolean isAdopted() {
         return !adopter.isEmpty();

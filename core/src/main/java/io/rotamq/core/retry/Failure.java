@@ -39,8 +39,4 @@ public record Failure(
     public Failure(int attempts, FailureReason reason, String consumer, boolean charged) {
         this(attempts, reason, consumer, charged, "");
     }
-
-    public Failure(int attempts, FailureReason reason, String consumer) {
-        this(attempts, reason, consumer, true);
-    }
 }

@@ -13,8 +13,10 @@ import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
+import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
@@ -306,7 +308,9 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
                                                     in.getLong(),
                                                     flag(in)),
                                             flag(in),
-                                            list(in, CatalogRecord::subscription)),
+                                            list(in, CatalogRecord::subscription),
+                                            GateOptions.NONE,
+                                            SlotMap.NONE),
                                     in,
                                     asStored),
                             deleted));

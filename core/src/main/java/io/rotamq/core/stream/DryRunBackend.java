@@ -11,6 +11,7 @@ import io.rotamq.core.stream.jobs.JobReply;
 import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.KeySample;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
@@ -142,7 +143,9 @@ final class DryRunBackend implements StreamBackend {
                 stream.subscriptions().stream()
                         .map(each -> new SubscriptionStatus(each, List.of(), cursors, Map.of()))
                         .toList();
-        then.done(new StreamStatus(stream, 0, partitions, groups));
+        then.done(
+                new StreamStatus(
+                        stream, 0, partitions, groups, List.of(), Map.of(), KeySample.NONE));
     }
 
     private static SubscriptionStatus.Progress atStart(int partition) {

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.ClusterClient;
 import io.rotamq.core.ClusterWorld;
 import io.rotamq.core.port.Authorizer;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
 import io.rotamq.core.port.Identity;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -62,7 +64,8 @@ class ClusterAuthorizationTest {
                         GroupSettings.Choice.DEFAULT,
                         offline,
                         GroupSettings.DEFAULTS.backlog(),
-                        100);
+                        100,
+                        GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
         world = new ClusterWorld(seed, 2, groups, true);
         world.authorizer = new Rules();
         List.of("n1", "n2", "n3").forEach(world::start);

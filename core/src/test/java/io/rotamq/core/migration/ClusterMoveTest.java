@@ -7,9 +7,11 @@ import io.rotamq.core.ClusterWorld;
 import io.rotamq.core.NodeInternals;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.List;
 import java.util.function.Consumer;
@@ -30,7 +32,12 @@ class ClusterMoveTest {
     private static ClusterWorld world(OfflineMembers offline) {
         GroupSettings settings =
                 new GroupSettings(
-                        "test", Choice.DEFAULT, offline, GroupSettings.DEFAULTS.backlog(), 100);
+                        "test",
+                        Choice.DEFAULT,
+                        offline,
+                        GroupSettings.DEFAULTS.backlog(),
+                        100,
+                        GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
         return new ClusterWorld(1, 1, settings, true, "n1", "n2", "n3");
     }
 

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.ClusterClient;
 import io.rotamq.core.ClusterWorld;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UserProperties;
@@ -28,7 +30,8 @@ class ClusterWillTest {
                     Choice.DEFAULT,
                     OfflineMembers.KEEP,
                     GroupSettings.DEFAULTS.backlog(),
-                    100);
+                    100,
+                    GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
 
     private ClusterWorld world = new ClusterWorld(1, "n1", "n2", "n3");
 

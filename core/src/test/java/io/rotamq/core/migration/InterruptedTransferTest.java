@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.ClusterClient;
 import io.rotamq.core.ClusterWorld;
 import io.rotamq.core.paging.TinyPages;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -59,7 +61,8 @@ class InterruptedTransferTest {
                                 Choice.DEFAULT,
                                 offline,
                                 GroupSettings.DEFAULTS.backlog(),
-                                100),
+                                100,
+                                GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE)),
                         seed % 3 != 2);
         world.statefulNodes = world.cluster.replicated() ? Set.copyOf(NODES) : null;
         world.paging = TinyPages.of(seed);

@@ -9,10 +9,12 @@ import io.rotamq.core.cluster.Outcome;
 import io.rotamq.core.cluster.Replica;
 import io.rotamq.core.cluster.SimRegistry;
 import io.rotamq.core.port.Batch;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
 import io.rotamq.core.port.MemoryStore;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.RegistryKey;
@@ -40,7 +42,8 @@ class UpgradedTransferTest {
                     Choice.DEFAULT,
                     OfflineMembers.KEEP,
                     GroupSettings.DEFAULTS.backlog(),
-                    100);
+                    100,
+                    GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
 
     static Stream<Arguments> cases() throws IOException {
         String all;

@@ -8,8 +8,10 @@ import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.topic.TopicFilter;
@@ -185,7 +187,8 @@ class BacklogPagingTest {
                                 usual.choice(),
                                 GroupSettings.OfflineMembers.KEEP,
                                 usual.backlog(),
-                                10));
+                                10,
+                                GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE)));
         rig.subscribe("worker", GROUP, 1).drop();
         rig.publish("t", 1, 1, 200);
 

@@ -9,9 +9,11 @@ import io.rotamq.core.ClusterWorld;
 import io.rotamq.core.cluster.ClusterSettings;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
@@ -127,7 +129,12 @@ class FullQueuesInClusterTest {
         GroupSettings usual = GroupSettings.DEFAULTS;
         GroupSettings group =
                 new GroupSettings(
-                        "test", Choice.of(strategy), usual.offlineMembers(), usual.backlog(), 100);
+                        "test",
+                        Choice.of(strategy),
+                        usual.offlineMembers(),
+                        usual.backlog(),
+                        100,
+                        GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
         world = new ClusterWorld(1, 2, group, true);
         start(PagingRig.SMALL_DISK);
         ClusterClient stalled = stalled("$share/g/t", 0);

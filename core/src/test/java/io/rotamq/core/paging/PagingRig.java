@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.DurableBroker;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.port.SharingSettings;
 import io.rotamq.core.port.Store.Kind;
@@ -66,7 +68,8 @@ final class PagingRig {
                 GroupSettings.OfflineMembers.SKIP,
                 new GroupSettings.BacklogLimits(
                         GroupSettings.Overflow.DROP_OLDEST, 50, 1 << 20, 40, 50, 0, fixed),
-                100);
+                100,
+                GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
     }
 
     DurableBroker.Peer connect(String id) {

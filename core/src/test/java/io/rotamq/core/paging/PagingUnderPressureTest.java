@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.DurableBroker;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.SharingSettings;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.mqtt.ProtocolVersion;
@@ -50,7 +52,13 @@ class PagingUnderPressureTest {
 
     private static GroupSettings group(GroupSettings.BacklogLimits limits) {
         GroupSettings usual = PagingRig.group(StrategyName.KEY_SHARED, Set.of());
-        return new GroupSettings("test", usual.choice(), usual.offlineMembers(), limits, 100);
+        return new GroupSettings(
+                "test",
+                usual.choice(),
+                usual.offlineMembers(),
+                limits,
+                100,
+                GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
     }
 
     private static void setSpareBytes(PagingRig rig, long bytes) {

@@ -8,8 +8,10 @@ import io.rotamq.core.ClusterWorld.Box;
 import io.rotamq.core.cluster.ClusterSettings;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.registry.RendezvousHash;
 import java.util.ArrayList;
@@ -56,7 +58,8 @@ class RepeatedHandOverTest {
                             5_000,
                             0,
                             Set.of()),
-                    100);
+                    100,
+                    GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
 
     private enum Fault {
         STOP,

@@ -4,12 +4,16 @@ import static io.rotamq.core.paging.PagingRig.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.DurableBroker;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Overflow;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** A will that finds a backlog or the disk full waits for room. */
@@ -21,8 +25,22 @@ class WillWithoutRoomTest {
 
     private static GroupSettings shortBacklog() {
         GroupSettings usual = GroupSettings.DEFAULTS;
-        BacklogLimits limits = new BacklogLimits(Overflow.SLOW, LIMIT, 1 << 20, LIMIT, LIMIT, 0);
-        return new GroupSettings("test", usual.choice(), usual.offlineMembers(), limits, 100);
+        BacklogLimits limits =
+                new BacklogLimits(
+                        Overflow.SLOW,
+                        LIMIT,
+                        1 << 20,
+                        LIMIT,
+                        LIMIT,
+                        0,
+                        Set.of(BacklogLimit.values()));
+        return new GroupSettings(
+                "test",
+                usual.choice(),
+                usual.offlineMembers(),
+                limits,
+                100,
+                GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
     }
 
     private DurableBroker.Peer device() {

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.durable.MessageRef;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.Meter;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.publish.PublishResult.Accepted;
 import io.rotamq.core.share.Backpressure;
 import io.rotamq.core.share.Dispatcher;
@@ -33,6 +36,7 @@ import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -122,8 +126,16 @@ class AckQueueTest {
                         "test",
                         Choice.DEFAULT,
                         OfflineMembers.SKIP,
-                        new BacklogLimits(Overflow.SLOW, 1_000, 1_000_000, 1_000, highWater, 1_000),
-                        1_000);
+                        new BacklogLimits(
+                                Overflow.SLOW,
+                                1_000,
+                                1_000_000,
+                                1_000,
+                                highWater,
+                                1_000,
+                                Set.of(BacklogLimit.values())),
+                        1_000,
+                        GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
         Group group = new Group(name, Objects.requireNonNull(TopicFilter.parse("t")), 0, settings);
         group.members()
                 .join(

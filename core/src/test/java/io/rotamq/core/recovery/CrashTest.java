@@ -6,10 +6,12 @@ import io.rotamq.core.DurableBroker;
 import io.rotamq.core.DurableBroker.Peer;
 import io.rotamq.core.paging.TinyPages;
 import io.rotamq.core.port.CoreSettings;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.SharingSettings;
 import io.rotamq.core.port.Store.Kind;
 import java.util.ArrayDeque;
@@ -75,7 +77,8 @@ class CrashTest {
                             choice,
                             random.nextBoolean() ? OfflineMembers.SKIP : OfflineMembers.KEEP,
                             GroupSettings.DEFAULTS.backlog(),
-                            GroupSettings.DEFAULTS.maximumMembers());
+                            GroupSettings.DEFAULTS.maximumMembers(),
+                            GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
             CoreSettings defaults = CoreSettings.defaults(shards);
             broker =
                     new DurableBroker(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.ClusterClient;
 import io.rotamq.core.ClusterWorld;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
@@ -106,7 +107,13 @@ class PoisonSimulationTest {
         var choice =
                 new GroupSettings.Choice(
                         strategy, GroupSettings.InitialPick.RANDOM, RoutingKey.BY_TOPIC);
-        return new GroupSettings("test", choice, offline, BacklogLimits.DEFAULTS, 100);
+        return new GroupSettings(
+                "test",
+                choice,
+                offline,
+                BacklogLimits.DEFAULTS,
+                100,
+                GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
     }
 
     private static final class Run {

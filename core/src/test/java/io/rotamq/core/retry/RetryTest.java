@@ -7,7 +7,9 @@ import io.rotamq.core.DurableBroker.Peer;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
 import io.rotamq.core.port.GroupSettings.Overflow;
@@ -17,6 +19,7 @@ import io.rotamq.core.port.Store;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -217,7 +220,9 @@ class RetryTest {
 
     @Test
     void aRefusedDeadLetterIsKeptUntilThereIsRoom() {
-        BacklogLimits one = new BacklogLimits(Overflow.REJECT_NEW, 1, 1 << 20, 1, 1, 0);
+        BacklogLimits one =
+                new BacklogLimits(
+                        Overflow.REJECT_NEW, 1, 1 << 20, 1, 1, 0, Set.of(BacklogLimit.values()));
         start(
                 new GroupSettings(
                         "test",
@@ -225,7 +230,7 @@ class RetryTest {
                         OfflineMembers.SKIP,
                         one,
                         9,
-                        ONE_ATTEMPT));
+                        GroupOptions.DEFAULTS.with(ONE_ATTEMPT)));
         subscriber("inspector", "$share/repair/dead").drop();
         for (int job = 1; job <= 2; job++) {
             Peer worker = subscriber("w", POOL);

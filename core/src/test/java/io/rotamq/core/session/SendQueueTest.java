@@ -8,8 +8,10 @@ import io.rotamq.core.flow.Window;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.Meter;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
@@ -41,7 +43,8 @@ class SendQueueTest {
                                     GroupSettings.Choice.DEFAULT,
                                     GroupSettings.OfflineMembers.KEEP,
                                     GroupSettings.DEFAULTS.backlog(),
-                                    1)),
+                                    1,
+                                    GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE))),
                     new Nobody(),
                     GRANT);
     private QuietPort port;

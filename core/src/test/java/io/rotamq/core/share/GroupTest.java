@@ -2,9 +2,11 @@ package io.rotamq.core.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.strategy.FakeRecipient;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
@@ -71,6 +73,7 @@ class GroupTest {
                 Choice.of(strategy),
                 usual.offlineMembers(),
                 usual.backlog(),
-                usual.maximumMembers());
+                usual.maximumMembers(),
+                GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
     }
 }

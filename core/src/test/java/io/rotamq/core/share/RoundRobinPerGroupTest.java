@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.durable.MessageRef;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.Meter;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.strategy.DispatchAttempt;
 import io.rotamq.core.strategy.DispatchResult;
 import io.rotamq.core.strategy.FakeRecipient;
@@ -21,6 +24,7 @@ import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -181,8 +185,16 @@ class RoundRobinPerGroupTest {
                         "test",
                         Choice.DEFAULT,
                         offline,
-                        new BacklogLimits(Overflow.SLOW, 10, 1_000, 10, 5, 1_000),
-                        1_000);
+                        new BacklogLimits(
+                                Overflow.SLOW,
+                                10,
+                                1_000,
+                                10,
+                                5,
+                                1_000,
+                                Set.of(BacklogLimit.values())),
+                        1_000,
+                        GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
         return new Group("g", Objects.requireNonNull(TopicFilter.parse("t")), 0, settings);
     }
 

@@ -6,10 +6,13 @@ import io.rotamq.core.Node;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
@@ -46,7 +49,8 @@ class BacklogImportTest {
                                 new RoutingKey.TopicLevel(2)),
                         GroupSettings.OfflineMembers.SKIP,
                         GroupSettings.BacklogLimits.DEFAULTS,
-                        100);
+                        100,
+                        GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
         world.rules = (_, _) -> settings;
         nodes().forEach(each -> each.regroup(world.rules));
         StreamClient member = world.connect("old", 1, 3_600);
@@ -224,7 +228,9 @@ class BacklogImportTest {
                                 StreamWorld.subscription(
                                         "audit",
                                         SubscriptionType.KEY_SHARED,
-                                        GroupOptions.DEFAULTS)));
+                                        GroupOptions.DEFAULTS)),
+                        GateOptions.NONE,
+                        SlotMap.NONE);
 
         requestConversion();
         world.node.streams().change(catalog -> catalog.with(second), Callback.of(_ -> {}, _ -> {}));

@@ -5,6 +5,7 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.change.NewDefinition;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -28,7 +29,9 @@ final class ChangingGroup {
                         false,
                         List.of(
                                 StreamWorld.subscription(
-                                        "billing", SubscriptionType.KEY_SHARED, options)))
+                                        "billing", SubscriptionType.KEY_SHARED, options)),
+                        GateOptions.NONE,
+                        SlotMap.NONE)
                 .with(new SlotMap(Math.min(partitions, 3), List.of()));
     }
 

@@ -8,6 +8,7 @@ import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -176,7 +177,9 @@ class ClusterCatalogTest {
                         RoutingKey.BY_TOPIC,
                         Retention.FOREVER,
                         true,
-                        List.of())
+                        List.of(),
+                        GateOptions.NONE,
+                        SlotMap.NONE)
                 .with(new SlotMap(3, List.of()));
     }
 }

@@ -12,7 +12,9 @@ import io.rotamq.core.retry.FailureReason;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.Publish;
@@ -86,7 +88,9 @@ class DeadLetterStoreTest {
                                     store.key(),
                                     new Retention(14 * DAY, 0, 0, false),
                                     false,
-                                    List.of()));
+                                    List.of(),
+                                    GateOptions.NONE,
+                                    SlotMap.NONE));
                 });
         world.crash();
 
@@ -186,7 +190,7 @@ class DeadLetterStoreTest {
                         TopicName.of("t"), payload, 1, false, false, 0, -1, Publish.NO_PROPERTIES),
                 "device",
                 StreamWorld.GROUP,
-                new Failure(1, FailureReason.REJECTED, "w"));
+                new Failure(1, FailureReason.REJECTED, "w", true));
     }
 
     @Test

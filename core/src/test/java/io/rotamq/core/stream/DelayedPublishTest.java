@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.MemoryLog;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.delay.DelayLimits;
 import io.rotamq.core.stream.delay.DelayedId;
@@ -17,8 +19,10 @@ import io.rotamq.core.stream.delay.DelayedRequest.Action;
 import io.rotamq.core.stream.log.RowTable;
 import io.rotamq.core.stream.model.DelayedStream;
 import io.rotamq.core.stream.model.GateFigure;
+import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.GateOptions.OnGap;
 import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.Publish;
@@ -372,7 +376,8 @@ class DelayedPublishTest {
                                 40,
                                 30_000,
                                 Set.of(GroupSettings.BacklogLimit.values())),
-                        100);
+                        100,
+                        GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
         world.node.regroup((_, _) -> small);
         StreamClient worker = world.connect("worker", 10, 0);
         worker.subscribe("$share/pool/jobs", 1);
@@ -445,7 +450,9 @@ class DelayedPublishTest {
                         DelayedStream.in(world.node.streams().catalog()).orElseThrow().key(),
                         Retention.FOREVER,
                         false,
-                        List.of());
+                        List.of(),
+                        GateOptions.NONE,
+                        SlotMap.NONE);
 
         assertThatThrownBy(() -> world.declare(changed)).hasMessageContaining("delayed messages");
     }

@@ -329,7 +329,7 @@ class FailingJobsSimulationTest {
             streams.purge(
                     StreamWorld.STREAM,
                     io.rotamq.core.stream.Stream.partitionOf(key, partitions),
-                    new PurgeRequest(key, List.of(), 0, Long.MAX_VALUE),
+                    new PurgeRequest(key, List.of(), 0, Long.MAX_VALUE, null, false),
                     Callback.of(
                             reply -> {
                                 purging.remove(key);

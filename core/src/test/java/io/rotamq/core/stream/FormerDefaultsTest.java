@@ -8,8 +8,10 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.GroupSettings.UnmatchedKeys;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
@@ -98,6 +100,8 @@ class FormerDefaultsTest {
                 DefaultDeadLetters.KEY,
                 new Retention(maxAge, 1 << 30, 0, false),
                 false,
-                List.of());
+                List.of(),
+                GateOptions.NONE,
+                SlotMap.NONE);
     }
 }

@@ -66,7 +66,7 @@ record GateRig(StreamWorld world) {
     /** From 1. */
     static Sequence numbers(long timeout, OnGap onGap, int maxParked) {
         return new Sequence(
-                json("seq"), json("boot"), 1, timeout, onGap, maxParked, "rejected/orders");
+                json("seq"), json("boot"), 1, timeout, onGap, maxParked, "rejected/orders", 0);
     }
 
     void declare(int partitions, @Nullable Deduplicate ids, @Nullable Sequence numbers) {

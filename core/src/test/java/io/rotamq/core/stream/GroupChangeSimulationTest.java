@@ -249,7 +249,7 @@ class GroupChangeSimulationTest {
                     streams.purge(
                             stream.name(),
                             Stream.partitionOf(key, stream.partitions()),
-                            new PurgeRequest(key, List.of(), 0, Long.MAX_VALUE),
+                            new PurgeRequest(key, List.of(), 0, Long.MAX_VALUE, null, false),
                             Callback.of(_ -> {}, _ -> {}));
                 } else {
                     streams.move(

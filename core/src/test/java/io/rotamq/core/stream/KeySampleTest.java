@@ -3,8 +3,10 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.KeySample;
 import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +27,9 @@ class KeySampleTest {
                         new RoutingKey.Json("values[0].id"),
                         Retention.FOREVER,
                         true,
-                        List.of()));
+                        List.of(),
+                        GateOptions.NONE,
+                        SlotMap.NONE));
         StreamClient gateway = world.connect("gateway", 1, 0);
         publish(world, gateway, 6, "{\"values\":[{\"ID\":1}]}");
         if (world instanceof StreamCluster nodes) {

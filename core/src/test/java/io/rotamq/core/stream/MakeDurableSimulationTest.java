@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Position;
@@ -146,7 +147,8 @@ class MakeDurableSimulationTest {
                                     new RoutingKey.TopicLevel(2)),
                             GroupSettings.OfflineMembers.SKIP,
                             GroupSettings.BacklogLimits.DEFAULTS,
-                            100);
+                            100,
+                            GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
             if (world instanceof StreamCluster cluster) {
                 cluster.instances.values().forEach(each -> each.core.regroup((_, _) -> settings));
             } else {

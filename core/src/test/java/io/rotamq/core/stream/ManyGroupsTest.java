@@ -7,8 +7,10 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
@@ -61,6 +63,8 @@ class ManyGroupsTest {
                                 SubscriptionType.KEY_SHARED,
                                 Position.EARLIEST,
                                 options,
-                                false)));
+                                false)),
+                GateOptions.NONE,
+                SlotMap.NONE);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.Node;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.ArrayList;
@@ -25,7 +26,8 @@ class PlainBacklogTest {
                         GroupSettings.Choice.of(GroupSettings.StrategyName.KEY_SHARED),
                         base.offlineMembers(),
                         base.backlog(),
-                        100);
+                        100,
+                        GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
         nodes(world).forEach(each -> each.regroup((_, _) -> settings));
         return world;
     }

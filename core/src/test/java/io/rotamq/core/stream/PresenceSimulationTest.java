@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.registry.Registry;
+import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamRecord;
 import java.util.ArrayList;
@@ -264,7 +266,9 @@ class PresenceSimulationTest {
                         RoutingKey.BY_CLIENT_ID,
                         Retention.FOREVER,
                         false,
-                        List.of()));
+                        List.of(),
+                        GateOptions.NONE,
+                        SlotMap.NONE));
     }
 
     private static StreamWorld standalone() {

@@ -8,7 +8,9 @@ import io.rotamq.core.port.MemoryLog;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.change.NewDefinition;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.Retention;
+import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionType;
@@ -60,7 +62,9 @@ class ResentPublishSimulationTest {
                         new RoutingKey.Topic(),
                         Retention.FOREVER,
                         false,
-                        List.of()));
+                        List.of(),
+                        GateOptions.NONE,
+                        SlotMap.NONE));
         finish();
         for (int i = 0; i < STEPS; i++) {
             act(random.nextInt(1_000));

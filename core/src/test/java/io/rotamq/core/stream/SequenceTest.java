@@ -121,7 +121,8 @@ class SequenceTest {
                         MINUTE,
                         OnGap.SKIP,
                         10,
-                        "rejected/orders"));
+                        "rejected/orders",
+                        0));
         publish("a", 41, 43, 42, 40);
 
         assertThat(stored()).containsExactly("a41", "a42", "a43");
@@ -364,7 +365,8 @@ class SequenceTest {
                         1_000,
                         OnGap.SKIP,
                         10,
-                        "rejected/orders/{reason}"));
+                        "rejected/orders/{reason}",
+                        0));
         publish("a\"", 4);
         world.pass(2_000);
         publish("a\"", 2);

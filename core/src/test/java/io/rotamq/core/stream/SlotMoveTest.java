@@ -12,6 +12,7 @@ import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -411,7 +412,9 @@ class SlotMoveTest {
                         RoutingKey.BY_TOPIC,
                         Retention.FOREVER,
                         false,
-                        List.of());
+                        List.of(),
+                        GateOptions.NONE,
+                        SlotMap.NONE);
         world.change(catalog -> catalog.with(stream.with(new SlotMap(slots, List.of()))));
     }
 

@@ -27,6 +27,7 @@ import io.rotamq.core.stream.jobs.JobReply;
 import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
@@ -249,7 +250,9 @@ class StreamWorld {
                         new RoutingKey.TopicLevel(2),
                         retention,
                         true,
-                        List.of(subscriptions))
+                        List.of(subscriptions),
+                        GateOptions.NONE,
+                        SlotMap.NONE)
                 .with(new SlotMap(Math.min(partitions, 3), List.of()));
     }
 
@@ -279,7 +282,8 @@ class StreamWorld {
 
     /** Purges a key from one partition in one step. */
     PurgeReply purge(String stream, int partition, String key, LetterOrigin... origins) {
-        PurgeRequest request = new PurgeRequest(key, List.of(origins), 0, Long.MAX_VALUE);
+        PurgeRequest request =
+                new PurgeRequest(key, List.of(origins), 0, Long.MAX_VALUE, null, false);
         PurgeReply reply = call(then -> node.streams().purge(stream, partition, request, then));
         assertThat(reply.next()).isGreaterThanOrEqualTo(reply.end());
         return reply;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.ClusterClient;
 import io.rotamq.core.ClusterWorld;
 import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Choice;
@@ -74,7 +75,8 @@ class WorkloadSimulationTest {
                             random.nextBoolean() ? OfflineMembers.KEEP : OfflineMembers.SKIP,
                             BacklogLimits.DEFAULTS,
                             100,
-                            new RetryPolicy(0, ATTEMPTS, 2_000, TopicName.of("dead")));
+                            GroupOptions.DEFAULTS.with(
+                                    new RetryPolicy(0, ATTEMPTS, 2_000, TopicName.of("dead"))));
             String[] nodes = Arrays.copyOf(new String[] {"n1", "n2", "n3"}, 1 + seed % 3);
             world = new ClusterWorld(seed, 2, base, random.nextBoolean(), nodes);
             workers = new ClusterClient[strategy == StrategyName.EXCLUSIVE ? 1 : 3];

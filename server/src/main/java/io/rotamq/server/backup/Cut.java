@@ -112,8 +112,7 @@ record Cut(List<Part> parts, Set<String> known, List<String> warnings) {
         String cause =
                 silent.isEmpty()
                         ? ""
-                        : " (down or starting: %s)"
-                                .formatted(String.join(", ", silent));
+                        : " (down or starting: %s)".formatted(String.join(", ", silent));
         List<String> warnings = new ArrayList<>();
         if (!missing.isEmpty()) {
             warnings.add(

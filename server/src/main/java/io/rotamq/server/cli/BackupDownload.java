@@ -2,7 +2,6 @@ package io.rotamq.server.cli;
 
 import io.rotamq.commands.remote.AdminClient;
 import io.rotamq.commands.terminal.CommandContext;
-import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.formats.text.Durations;
 import io.rotamq.server.backup.ArchiveHandler;
 import io.rotamq.server.backup.BackupArchive;

@@ -2,7 +2,6 @@ package io.rotamq.server.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.api.ApiJson;
 import io.rotamq.config.lint.Problem;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.server.group.GroupFigures.Delays;

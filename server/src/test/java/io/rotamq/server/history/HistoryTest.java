@@ -2,7 +2,6 @@ package io.rotamq.server.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.api.ApiJson;
 import io.rotamq.server.history.GroupLoad.Figures;
 import io.rotamq.server.history.GroupLoad.Name;
 import java.util.HashMap;

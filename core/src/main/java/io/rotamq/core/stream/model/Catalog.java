@@ -344,7 +344,9 @@ public final class Catalog {
                         new RoutingKey.UserProperty(ORIGINAL_KEY),
                         Retention.FOREVER,
                         clientSubscriptions,
-                        List.of()));
+                        List.of(),
+                        GateOptions.NONE,
+                        SlotMap.NONE));
     }
 
     private static StreamDefinition identified(

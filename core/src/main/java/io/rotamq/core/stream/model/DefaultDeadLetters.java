@@ -52,7 +52,9 @@ public final class DefaultDeadLetters {
                                 KEY,
                                 Retention.FOREVER,
                                 false,
-                                List.of()));
+                                List.of(),
+                                GateOptions.NONE,
+                                SlotMap.NONE));
     }
 
     /**

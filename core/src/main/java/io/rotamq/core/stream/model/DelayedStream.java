@@ -42,6 +42,8 @@ public final class DelayedStream {
                                 new RoutingKey.Topic(),
                                 Retention.FOREVER,
                                 false,
-                                List.of()));
+                                List.of(),
+                                GateOptions.NONE,
+                                SlotMap.NONE));
     }
 }

@@ -76,18 +76,6 @@ public record GateOptions(@Nullable Deduplicate deduplicate, @Nullable Sequence 
         /** Puts the reason in the topic, for consumers that cannot read user properties. */
         public static final String REASON_LEVEL = "/{reason}";
 
-        /** For numbers that do not wrap. */
-        public Sequence(
-                FieldSource number,
-                @Nullable FieldSource generation,
-                long first,
-                long gapTimeout,
-                OnGap onGap,
-                int maxParked,
-                String rejectedTopic) {
-            this(number, generation, first, gapTimeout, onGap, maxParked, rejectedTopic, 0);
-        }
-
         /** The gate counts on through each wrap; this is a count as its publisher writes it. */
         public long wrapped(long count) {
             return modulus == 0 ? count : Math.floorMod(count, modulus);

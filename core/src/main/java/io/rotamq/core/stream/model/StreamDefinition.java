@@ -39,28 +39,6 @@ public record StreamDefinition(
         assert slots.wanted() <= partitions;
     }
 
-    public StreamDefinition(
-            long id,
-            String name,
-            List<TopicFilter> topics,
-            int partitions,
-            RoutingKey key,
-            Retention retention,
-            boolean clientSubscriptions,
-            List<SubscriptionDefinition> subscriptions) {
-        this(
-                id,
-                name,
-                topics,
-                partitions,
-                key,
-                retention,
-                clientSubscriptions,
-                subscriptions,
-                GateOptions.NONE,
-                SlotMap.NONE);
-    }
-
     /**
      * The type of a group that is made on this stream without one. A key that the operator has
      * chosen asks for its order; that of a stream for dead letters is the broker's choice.

@@ -24,32 +24,6 @@ public record StreamStatus(
         List<String> unreachable,
         Map<GateFigure, Long> gate,
         KeySample keys) {
-    public StreamStatus(
-            StreamDefinition definition,
-            long appended,
-            List<PartitionStatus> partitions,
-            List<SubscriptionStatus> subscriptions,
-            List<String> unreachable,
-            Map<GateFigure, Long> gate) {
-        this(definition, appended, partitions, subscriptions, unreachable, gate, KeySample.NONE);
-    }
-
-    public StreamStatus(
-            StreamDefinition definition,
-            long appended,
-            List<PartitionStatus> partitions,
-            List<SubscriptionStatus> subscriptions,
-            List<String> unreachable) {
-        this(definition, appended, partitions, subscriptions, unreachable, Map.of());
-    }
-
-    public StreamStatus(
-            StreamDefinition definition,
-            long appended,
-            List<PartitionStatus> partitions,
-            List<SubscriptionStatus> subscriptions) {
-        this(definition, appended, partitions, subscriptions, List.of());
-    }
 
     /**
      * The retained range of a partition.

@@ -144,7 +144,7 @@ final class MessageCodec {
                 in.number(),
                 in.constant(AppendResult.values()),
                 in.flag(),
- in.list(in::number),
+                in.list(in::number),
                 in.hasMore() ? in.list(() -> readPlaced(in)) : List.of());
     }
 
@@ -276,8 +276,7 @@ final class MessageCodec {
                         in.flag(),
                         in.flag(),
                         in.flag());
-        members.consumers()
-                .replaceAll(each -> in.flag() ? each.wantingDetails() : each);
+        members.consumers().replaceAll(each -> in.flag() ? each.wantingDetails() : each);
         List<ConsumerInfo> consumers = members.consumers();
         while (in.hasMore()) {
             int index = in.integer();

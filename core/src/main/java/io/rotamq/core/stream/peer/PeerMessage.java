@@ -41,7 +41,8 @@ public sealed interface PeerMessage {
     /**
      * If a batch is stored, so are those before it.
      *
-     * @param pipelined the sender may have several batches under way, ordered by {@link Append#previous}
+     * @param pipelined the sender may have several batches under way, ordered by {@link
+     *     Append#previous}
      * @param refused the records of those batches that a limit kept out: the batch's sequence times
      *     {@code AppendFilter.MAX_RECORDS}, plus the record's index
      * @param placed of this batch's wanted records; none if it was stored by an earlier request

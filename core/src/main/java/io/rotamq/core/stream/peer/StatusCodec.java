@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.peer;
 
-import java.util.function.BiFunction;
 import io.rotamq.core.stream.idle.WorkerActivity;
 import io.rotamq.core.stream.model.GateFigure;
 import io.rotamq.core.stream.model.JobStatus;
@@ -22,6 +21,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -88,7 +88,8 @@ public final class StatusCodec {
             }
         }
         Iterator<Optional<SubscriptionStatus>> subscription = subscriptions.iterator();
-        subscriptions = in.list(() -> withFailing(subscription.next(), in.list(() -> readFailing(in))));
+        subscriptions =
+                in.list(() -> withFailing(subscription.next(), in.list(() -> readFailing(in))));
         KeySample keys = new KeySample(in.integer(), in.integer());
         amend(in, jobs, () -> in.list(() -> readActivity(in)), JobStatus::with);
         amend(in, jobs, in::number, JobStatus::withOldestWaiting);
@@ -103,7 +104,11 @@ public final class StatusCodec {
                 partitions,
                 subscriptions.stream()
                         .flatMap(Optional::stream)
-                        .map(each -> each.with(jobs.getOrDefault(each.definition().id(), JobStatus.NONE)))
+                        .map(
+                                each ->
+                                        each.with(
+                                                jobs.getOrDefault(
+                                                        each.definition().id(), JobStatus.NONE)))
                         .toList(),
                 List.of(),
                 gate,
@@ -112,7 +117,10 @@ public final class StatusCodec {
 
     /** Reads one more field of each subscription's jobs. */
     private static <T> void amend(
-            Decoder in, Map<Long, JobStatus> jobs, Supplier<T> field, BiFunction<JobStatus, T, JobStatus> with) {
+            Decoder in,
+            Map<Long, JobStatus> jobs,
+            Supplier<T> field,
+            BiFunction<JobStatus, T, JobStatus> with) {
         for (Map.Entry<Long, T> each : in.list(() -> Map.entry(in.number(), field.get()))) {
             jobs.computeIfPresent(each.getKey(), (_, old) -> with.apply(old, each.getValue()));
         }
@@ -231,8 +239,7 @@ public final class StatusCodec {
     }
 
     static PeerMessage.Sizes readSizes(Decoder in) {
-        return new PeerMessage.Sizes(
-                readPartitions(in, null), in.list(() -> readRange(in)));
+        return new PeerMessage.Sizes(readPartitions(in, null), in.list(() -> readRange(in)));
     }
 
     private static RecordRange readRange(Decoder in) {

@@ -25,10 +25,6 @@ public record PurgeRequest(
         @Nullable RoutingKey rule,
         boolean dryRun) {
 
-    public PurgeRequest(String key, List<LetterOrigin> origins, long from, long end) {
-        this(key, origins, from, end, null, false);
-    }
-
     public Encoder writeTo(Encoder out) {
         out.text(key)
                 .list(origins, each -> out.text(each.name()))

@@ -19,7 +19,7 @@ class RemoteSessionTest {
     @BeforeEach
     void connect() {
         Peer peer = new Peer("N2");
-        peer.record(new NodeRecord(1, "127.0.0.1:1", 1, "test"));
+        peer.record(new NodeRecord(1, "127.0.0.1:1", 1, "test", "", 0));
         peer.reachable(true);
         MemberRecord record =
                 new MemberRecord(1, true, false, false, WINDOW, Long.MAX_VALUE, List.of());

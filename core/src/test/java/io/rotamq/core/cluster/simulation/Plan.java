@@ -1,9 +1,11 @@
 package io.rotamq.core.cluster.simulation;
 
+import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.OfflineMembers;
 import io.rotamq.core.port.GroupSettings.StrategyName;
+import io.rotamq.core.port.RetryPolicy;
 import java.util.EnumSet;
 import java.util.Random;
 import java.util.Set;
@@ -131,7 +133,8 @@ record Plan(
                 Choice.of(strategy),
                 offline,
                 GroupSettings.DEFAULTS.backlog(),
-                GroupSettings.DEFAULTS.maximumMembers());
+                GroupSettings.DEFAULTS.maximumMembers(),
+                GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
     }
 
     /** Whether clients should notice nothing but that connections break. */

@@ -262,9 +262,7 @@ public final class ClientRoutes implements ApiModule {
         if (shown == null) {
             throw Refusals.missing(Refusals.named("client", id), answers.unreachable());
         }
-        Stream<ObjectNode> refused =
-                newestFirst(
-                        answers, Found::refusals);
+        Stream<ObjectNode> refused = newestFirst(answers, Found::refusals);
         return shown.putPOJO("refusals", refused.toList())
                 .putPOJO("unreachable", answers.unreachable());
     }
