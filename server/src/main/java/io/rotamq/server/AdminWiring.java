@@ -144,7 +144,7 @@ final class AdminWiring {
                 new AdminServer.Services(
                         sharing,
                         data == null ? Durability.NONE : data,
-                        membership == null ? Membership.STANDALONE : membership,
+                        membership == null ? Membership.STANDALONE : membership.report(node),
                         publisher(),
                         streams,
                         events,
@@ -268,7 +268,9 @@ final class AdminWiring {
                                 drain::status, loops.admission(), rebalance::status),
                         configuration.limits().memory());
         all.add(overview);
-        all.add(new DrainRoutes(drain, nodes, membership, overview));
+        all.add(
+                new DrainRoutes(
+                        drain, nodes, membership == null ? null : services.membership(), overview));
         all.add(
                 new DoctorRoutes(
                         configuration,
@@ -328,7 +330,7 @@ final class AdminWiring {
             sources.add(data);
         }
         if (membership != null) {
-            sources.add(membership);
+            sources.add(membership.report(node));
         }
         if (adoptions != null) {
             sources.add(adoptions);

@@ -10,6 +10,7 @@ import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.GroupTables;
 import io.rotamq.commands.terminal.JobCounts;
 import io.rotamq.commands.terminal.OptionSections;
+import io.rotamq.commands.terminal.RuleTables;
 import io.rotamq.commands.terminal.WidthOption;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.stream.model.Position;
@@ -315,7 +316,7 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
         return run(
                 api,
                 broker -> broker.get(RULES, Map.of()),
-                answer -> GroupTables.rules(answer, context.out()));
+                answer -> RuleTables.list(answer, context.out()));
     }
 
     @Command(
@@ -342,6 +343,6 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
                     }
                     return discard.send(consent -> broker.delete(RULES, consent.addTo(rule)));
                 },
-                answer -> GroupTables.changed("reset", answer, context.out()));
+                answer -> RuleTables.changed("reset", answer, context.out()));
     }
 }

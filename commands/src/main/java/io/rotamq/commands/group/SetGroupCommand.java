@@ -8,6 +8,7 @@ import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.Confirmation;
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.commands.terminal.GroupTables;
+import io.rotamq.commands.terminal.RuleTables;
 import io.rotamq.commands.terminal.Table;
 import io.rotamq.core.stream.model.TopicFilters;
 import io.rotamq.mqtt.topic.TopicFilter;
@@ -158,7 +159,7 @@ final class SetGroupCommand extends JsonApiCommand {
             }
             progress(answer).forEach(this::printLine);
         } else {
-            GroupTables.changed("set", answer, context.out());
+            RuleTables.changed("set", answer, context.out());
         }
     }
 

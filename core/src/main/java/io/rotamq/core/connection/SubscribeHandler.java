@@ -3,10 +3,11 @@ package io.rotamq.core.connection;
 import io.rotamq.core.access.AccessRequest;
 import io.rotamq.core.choice.Enrollment;
 import io.rotamq.core.cluster.Cluster;
+import io.rotamq.core.connection.SubscribeChecks.Grantable;
+import io.rotamq.core.connection.SubscribeChecks.Granted;
+import io.rotamq.core.connection.SubscribeChecks.Refused;
 import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Operation;
-import io.rotamq.core.publish.ControlCharacterPolicy;
 import io.rotamq.core.retained.RetainedStore;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.session.AckHandler;
@@ -49,6 +50,7 @@ public final class SubscribeHandler {
     private final RetainedStore retained;
     private final @Nullable Cluster cluster;
     private final GroupAdmission admission;
+    private final SubscribeChecks checks;
 
     /**
      * The SUBSCRIBE and UNSUBSCRIBE packets of clients whose declaration or lookup is pending, in
@@ -67,13 +69,14 @@ public final class SubscribeHandler {
         this.streams = streams;
         this.retained = retained;
         this.cluster = cluster;
+        this.checks = new SubscribeChecks(loop, routes);
         this.admission = new GroupAdmission(routes, loop, cluster);
     }
 
     /** Several filters act like consecutive SUBSCRIBEs with one SUBACK [MQTT-3.8.4-5]. */
     void subscribe(Subscribe subscribe, ConnectionState peer, ClientConnection client) {
         if (postpones(client, () -> subscribe(subscribe, peer, client))
-                || (peer.isV5() && isViolation(subscribe, client))) {
+                || (peer.isV5() && checks.isViolation(subscribe, client))) {
             return;
         }
         GroupLookup lookup = GroupLookup.of(subscribe, streams);
@@ -116,7 +119,7 @@ public final class SubscribeHandler {
         SubscriptionRollback rollback =
                 new SubscriptionRollback(cluster, subscribe, peer.session(), joins.race());
         for (SubscribeRequest request : subscribe.requests()) {
-            Grantable grantable = examine(subscribe, request, peer);
+            Grantable grantable = checks.examine(subscribe, request, peer);
             Answer answer =
                     switch (grantable) {
                         case Refused(var code, var reason) -> new Answer(code, reason);
@@ -176,7 +179,7 @@ public final class SubscribeHandler {
         }
 
         for (SubscribeRequest request : subscribe.requests()) {
-            if (examine(subscribe, request, peer) instanceof Granted(var filter)
+            if (checks.examine(subscribe, request, peer) instanceof Granted(var filter)
                     && filter.isShared()) {
                 durable.admit(filter, grantedQos(request));
             }
@@ -324,103 +327,12 @@ public final class SubscribeHandler {
         }
     }
 
-    private sealed interface Grantable {}
-
-    private record Granted(SubscriptionFilter filter) implements Grantable {}
-
-    private record Refused(ReasonCode code, String reason) implements Grantable {}
-
-    /** Disconnects an MQTT 5 client that asks for an unsupported feature. */
-    private boolean isViolation(Subscribe subscribe, ClientConnection client) {
-        CoreSettings.Protocol protocol = loop.settings().protocol();
-        if (subscribe.subscriptionId() > 0 && !protocol.identifiersAvailable()) {
-            client.violation(
-                    ReasonCode.SUBSCRIPTION_IDENTIFIERS_NOT_SUPPORTED,
-                    "subscription identifiers are not available");
-            return true;
-        }
-        for (SubscribeRequest request : subscribe.requests()) {
-            SubscriptionFilter filter = SubscriptionFilter.parse(request.filter());
-            if (filter != null && isViolation(filter, request, client)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private boolean isViolation(
-            SubscriptionFilter filter, SubscribeRequest request, ClientConnection client) {
-        if (filter.isShared() && request.noLocal()) {
-            client.violation(
-                    ReasonCode.PROTOCOL_ERROR,
-                    "No Local cannot be combined with a shared subscription: " + request.filter());
-            return true;
-        }
-        // After a change at runtime the CONNACK may have said otherwise, so SUBACK refuses instead.
-        if (filter.isShared()
-                && !loop.settings().sharing().enabled()
-                && !routes.permission().available()) {
-            client.violation(
-                    ReasonCode.SHARED_SUBSCRIPTIONS_NOT_SUPPORTED,
-                    "shared subscriptions are not available: " + request.filter());
-            return true;
-        }
-        if (filter.filter().hasWildcard() && !loop.settings().protocol().wildcardsAvailable()) {
-            client.violation(
-                    ReasonCode.WILDCARD_SUBSCRIPTIONS_NOT_SUPPORTED,
-                    "wildcard subscriptions are not available: " + request.filter());
-            return true;
-        }
-        return false;
-    }
-
     /** Whether the group is durable, or this packet would make it so. */
     boolean joinsDurable(Subscribe subscribe, SubscriptionFilter group) {
         return streams.isDurable(group)
                 || new StreamSubscribe(
                                 streams, loop.index(), "", true, subscribe.userProperties(), null)
                         .wouldDeclare(group);
-    }
-
-    private Grantable examine(Subscribe subscribe, SubscribeRequest request, ConnectionState peer) {
-        SubscriptionFilter filter = SubscriptionFilter.parse(request.filter());
-        if (filter == null) {
-            return new Refused(
-                    ReasonCode.TOPIC_FILTER_INVALID,
-                    "not a valid topic filter: " + shortened(request.filter()));
-        }
-        if (ControlCharacterPolicy.refuses(loop.settings(), request.filter())) {
-            return new Refused(ReasonCode.TOPIC_FILTER_INVALID, ControlCharacterPolicy.REASON);
-        }
-        if (routes.permission().refuses(filter)) {
-            return new Refused(
-                    ReasonCode.SHARED_SUBSCRIPTIONS_NOT_SUPPORTED,
-                    "shared subscriptions are not available");
-        }
-        if (filter.filter().hasWildcard() && !loop.settings().protocol().wildcardsAvailable()) {
-            return new Refused(
-                    ReasonCode.WILDCARD_SUBSCRIPTIONS_NOT_SUPPORTED,
-                    "wildcard subscriptions are not available");
-        }
-        int maximum = loop.settings().limits().maximumSubscriptions();
-        Session session = peer.session();
-        if (session.subscription(filter) == null && session.subscriptions().size() >= maximum) {
-            return new Refused(
-                    ReasonCode.QUOTA_EXCEEDED,
-                    "the session has its maximum of " + maximum + " subscriptions");
-        }
-        // A consumer that subscribes again at every connect must be able to empty the disk.
-        if (session.subscription(filter) == null
-                && session.isDurable()
-                && !loop.storage().canStore()) {
-            return new Refused(ReasonCode.QUOTA_EXCEEDED, "the disk is nearly full");
-        }
-        ClientAccess.Refusal refusal =
-                peer.access.refusal(peer.access.request(subscribe, filter, request.qos()), session);
-        if (refusal != null) {
-            return new Refused(refusal.code(), refusal.reason());
-        }
-        return new Granted(filter);
     }
 
     /** An MQTT 3 bridge cannot ask for No Local, without which its messages would loop. */
@@ -471,9 +383,5 @@ public final class SubscribeHandler {
             SubscriptionFilter filter, SubscribeRequest request, boolean isNew) {
         return !filter.isShared()
                 && (request.retainHandling() == 0 || (request.retainHandling() == 1 && isNew));
-    }
-
-    private static String shortened(String text) {
-        return text.length() <= 100 ? text : text.substring(0, 100) + "…";
     }
 }

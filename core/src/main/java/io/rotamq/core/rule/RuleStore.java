@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Callbacks run outside the monitor.
  */
 public final class RuleStore implements RecordListener {
-    /** How many conflicting writes a change retries before it is refused. */
-    private static final int MAX_RETRIES = 16;
 
     private static final String MARKER = new RegistryKey.OfRules().text();
 
@@ -160,7 +158,7 @@ public final class RuleStore implements RecordListener {
     }
 
     /** Keeps the higher revision, since responses and watch events can be reordered. */
-    private void apply(String key, long revision, @Nullable Rule rule) {
+    synchronized void apply(String key, long revision, @Nullable Rule rule) {
         versions.merge(
                 key,
                 new Version(revision, key, rule),
@@ -311,107 +309,29 @@ public final class RuleStore implements RecordListener {
             changed.refused(problem);
             return;
         }
-        Attempt attempt = new Attempt(share, filter, change, changed);
+        RuleUpdate update = new RuleUpdate(this, registry, share, filter, change, changed);
         if (first) {
-            registry.write(marker(), new MarkerWrite(attempt));
+            registry.write(marker(), new MarkerWrite(update, changed));
         } else {
-            attempt.begin();
+            update.begin();
         }
     }
 
     /** Writes the marker before the first rule, so that no node seeds stale rules later. */
-    private record MarkerWrite(Attempt attempt) implements Registry.Answer {
+    private record MarkerWrite(RuleUpdate update, Changed changed) implements Registry.Answer {
         @Override
         public void written(long revision) {
-            attempt.begin();
+            update.begin();
         }
 
         @Override
         public void conflicted(@Nullable Entry present) {
-            attempt.begin();
+            update.begin();
         }
 
         @Override
         public void failed(String reason) {
-            attempt.changed.refused(reason);
-        }
-    }
-
-    /** One change: a read, and a compare-and-set that is retried on conflict. */
-    private final class Attempt implements Registry.Answer {
-        private final String share;
-        private final String filter;
-        private final String key;
-        private final Change change;
-        private final Changed changed;
-        private @Nullable Rule wanted;
-        private int retriesLeft = MAX_RETRIES;
-
-        Attempt(String share, String filter, Change change, Changed changed) {
-            this.share = share;
-            this.filter = filter;
-            this.key = Rule.key(share, filter);
-            this.change = change;
-            this.changed = changed;
-        }
-
-        void begin() {
-            registry.read(
-                    key,
-                    new Registry.Reading() {
-                        @Override
-                        public void found(@Nullable Entry entry) {
-                            Attempt.this.found(entry);
-                        }
-
-                        @Override
-                        public void failed(String reason) {
-                            changed.refused(reason);
-                        }
-                    });
-        }
-
-        private void found(@Nullable Entry present) {
-            Map<String, String> texts =
-                    change.of(present == null ? null : Rule.of(parsed(), present.value()).texts());
-            if (present == null && texts == null) {
-                changed.unchanged();
-                return;
-            }
-            wanted = texts == null ? null : new Rule(share, filter, texts);
-            registry.write(
-                    new Write(
-                            key,
-                            wanted == null ? null : wanted.value(),
-                            present == null ? Registry.ABSENT : present.revision(),
-                            false),
-                    this);
-        }
-
-        private RegistryKey.OfRule parsed() {
-            return new RegistryKey.OfRule(share, filter);
-        }
-
-        @Override
-        public void written(long revision) {
-            synchronized (RuleStore.this) {
-                apply(key, revision, wanted);
-            }
-            changed.changed();
-        }
-
-        @Override
-        public void conflicted(@Nullable Entry present) {
-            if (retriesLeft-- == 0) {
-                changed.refused("others change the same rule all the time");
-            } else {
-                found(present);
-            }
-        }
-
-        @Override
-        public void failed(String reason) {
-            changed.failed(reason);
+            changed.refused(reason);
         }
     }
 }

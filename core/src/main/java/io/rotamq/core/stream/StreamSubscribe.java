@@ -1,19 +1,13 @@
 package io.rotamq.core.stream;
 
 import io.rotamq.core.choice.ChoiceRequest;
-import io.rotamq.core.choice.RoutingKeyText;
-import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.GroupOption;
-import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.stream.binding.GroupBinding;
 import io.rotamq.core.stream.change.RunningChanges;
-import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
-import io.rotamq.core.stream.model.DefaultDeadLetters;
-import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
@@ -22,10 +16,7 @@ import io.rotamq.core.stream.progress.DatabaseClaim;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -50,13 +41,8 @@ public final class StreamSubscribe {
     private final boolean mqtt5;
     private final List<UserProperty> properties;
     private final ChoiceRequest request;
+    private final ClientDeclarations declarations;
     private final @Nullable SubscriptionFilter found;
-    private int uncommitted;
-
-    /** The declarations that failed; admitting them again gives the reason. */
-    private final Map<SubscriptionFilter, StreamException> failures = new HashMap<>();
-
-    private @Nullable Consumer<Boolean> waiting;
 
     /** The decision about one shared subscription. */
     public sealed interface Admission {
@@ -86,6 +72,7 @@ public final class StreamSubscribe {
         this.clientId = clientId;
         this.properties = properties;
         this.request = ChoiceRequest.of(properties);
+        this.declarations = new ClientDeclarations(streams, shard, request);
     }
 
     public ChoiceRequest request() {
@@ -122,7 +109,7 @@ public final class StreamSubscribe {
             if (!claim.applyTo(catalog, group, this::hasOtherConsumer).equals(catalog)) {
                 boolean busy =
                         claim.find(catalog, group).filter(this::hasOtherConsumer).isPresent();
-                store(group, current -> claim.applyTo(current, group, _ -> busy));
+                declarations.store(group, current -> claim.applyTo(current, group, _ -> busy));
             }
             return granted;
         } catch (StreamException e) {
@@ -184,7 +171,7 @@ public final class StreamSubscribe {
             return admitToChanged(group, changed.get(), qos);
         }
         SubscriptionType asked = askedType();
-        Optional<StreamDefinition> stream = likeliestStream(group);
+        Optional<StreamDefinition> stream = declarations.likeliestStream(group);
         SubscriptionDefinition existing =
                 stream.flatMap(each -> each.subscription(group)).orElse(null);
         if (existing == null && !declares(stream.orElse(null))) {
@@ -195,7 +182,7 @@ public final class StreamSubscribe {
         }
         try {
             if (stream.isPresent()) {
-                checkKey(stream.get());
+                declarations.checkKey(stream.get());
             }
             if (existing == null) {
                 SubscriptionType type =
@@ -204,7 +191,7 @@ public final class StreamSubscribe {
                                 : stream.map(StreamDefinition::defaultType)
                                         .orElse(SubscriptionType.SHARED);
                 checkQos(qos);
-                declare(group, type);
+                declarations.declare(group, type, property("start"));
                 if (streams.catalog().serving(group).isEmpty()) {
                     // A cluster adopts it with the commit.
                     return new Admission.Durable(type == SubscriptionType.EXCLUSIVE);
@@ -261,122 +248,17 @@ public final class StreamSubscribe {
      * Reports whether all declarations were stored, at once if there are none. SUBACK waits for it.
      */
     public void afterCommit(Consumer<Boolean> then) {
-        if (uncommitted == 0) {
-            then.accept(failures.isEmpty());
-        } else {
-            waiting = then;
-        }
-    }
-
-    /** Whether the packet asks to create this group as a durable one. */
-    public boolean wouldDeclare(SubscriptionFilter group) {
-        return !properties.isEmpty() && declares(likeliestStream(group).orElse(null));
+        declarations.afterCommit(then);
     }
 
     /** Whether a declaration awaits its commit. */
     public boolean isDeclaring() {
-        return uncommitted > 0;
+        return declarations.isPending();
     }
 
-    private void declare(SubscriptionFilter group, SubscriptionType type) throws StreamException {
-        String text = property("start");
-        Position start =
-                text == null
-                        ? Position.EARLIEST
-                        : Position.parse(text)
-                                .orElseThrow(
-                                        () ->
-                                                StreamException.invalid(
-                                                        "start must be " + Position.ALLOWED));
-        SubscriptionDefinition declared =
-                new SubscriptionDefinition(
-                        0,
-                        String.valueOf(group.shareName()),
-                        group.filter(),
-                        type,
-                        start,
-                        GroupOptions.DURABLE,
-                        false);
-        store(
-                group,
-                catalog ->
-                        catalog.serving(group).isPresent()
-                                ? catalog
-                                : catalog.with(streamToDeclareIn(catalog, group).with(declared)));
-    }
-
-    private void store(SubscriptionFilter group, Streams.Change change) throws StreamException {
-        StreamException earlier = failures.get(group);
-        if (earlier != null) {
-            throw earlier;
-        }
-        EventLoop loop = streams.host().loop(shard);
-        streams.change(
-                change,
-                Callback.of(
-                        _ -> loop.execute(this::committed),
-                        problem ->
-                                loop.execute(
-                                        () -> {
-                                            failures.put(group, problem);
-                                            committed();
-                                        })));
-        uncommitted++;
-    }
-
-    /** The group's own stream, or else the one that comes nearest to the request. */
-    private Optional<StreamDefinition> likeliestStream(SubscriptionFilter group) {
-        Catalog catalog = streams.catalog();
-        Optional<StreamDefinition> serving = catalog.serving(group);
-        // The broker's own stream for dead letters takes no declarations.
-        return serving.isPresent() || DefaultDeadLetters.isAllOf(catalog)
-                ? serving
-                : catalog.allCovering(group.filter()).stream()
-                        .max(
-                                Comparator.comparing(StreamDefinition::clientSubscriptions)
-                                        .thenComparing(this::hasAskedKey));
-    }
-
-    private StreamDefinition streamToDeclareIn(Catalog catalog, SubscriptionFilter group)
-            throws StreamException {
-        List<StreamDefinition> covering = catalog.allCovering(group.filter());
-        if (covering.isEmpty()) {
-            throw StreamException.notFound("no stream captures all topics of this filter");
-        }
-        List<StreamDefinition> fitting =
-                covering.stream()
-                        .filter(each -> each.clientSubscriptions() && hasAskedKey(each))
-                        .toList();
-        if (fitting.isEmpty()) {
-            throw StreamException.conflict(
-                    "stream %s does not let clients create durable groups (client-subscriptions)"
-                            .formatted(covering.getFirst().name()));
-        }
-        if (fitting.size() > 1) {
-            throw StreamException.conflict(
-                    "the streams %s fit this request; give a subscription-key that only one has, or create the group with rotamq groups create --stream NAME"
-                            .formatted(
-                                    String.join(
-                                            " and ",
-                                            fitting.stream()
-                                                    .map(StreamDefinition::name)
-                                                    .toList())));
-        }
-        return fitting.getFirst();
-    }
-
-    private boolean hasAskedKey(StreamDefinition stream) {
-        return !(request instanceof ChoiceRequest.Asked(var _, var key))
-                || key == null
-                || key.equals(stream.key());
-    }
-
-    private void committed() {
-        Consumer<Boolean> then = waiting;
-        if (--uncommitted == 0 && then != null) {
-            waiting = null;
-            then.accept(failures.isEmpty());
-        }
+    /** Whether the packet asks to create this group as a durable one. */
+    public boolean wouldDeclare(SubscriptionFilter group) {
+        return !properties.isEmpty() && declares(declarations.likeliestStream(group).orElse(null));
     }
 
     private void checkVersion(SubscriptionDefinition subscription) throws StreamException {
@@ -412,14 +294,6 @@ public final class StreamSubscribe {
                 .loop(shard)
                 .meter()
                 .event(NOT_DURABLE, LogSubject.of("client", clientId), detail);
-    }
-
-    private void checkKey(StreamDefinition stream) throws StreamException {
-        if (!hasAskedKey(stream)) {
-            throw StreamException.conflict(
-                    "the key of stream %s is %s"
-                            .formatted(stream.name(), RoutingKeyText.of(stream.key())));
-        }
     }
 
     private @Nullable String property(String name) {

@@ -5,7 +5,6 @@ import io.rotamq.api.ApiRequest;
 import io.rotamq.api.Refusals;
 import io.rotamq.config.lint.DeadLetterProblems;
 import io.rotamq.config.lint.Problem;
-import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.config.parser.Glob;
 import io.rotamq.config.sharing.SharingRule;
 import io.rotamq.core.port.GroupOption;
@@ -15,11 +14,9 @@ import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import io.rotamq.server.sharing.Sharing;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +41,10 @@ public record GroupChanges(GroupDirectory groups) {
      */
     record Outcome(SharingRule rule, int groups, List<String> warnings) {}
 
+    RuntimeRules rules() {
+        return new RuntimeRules(groups);
+    }
+
     Pools pools() {
         return new Pools(groups.streams().streams(), groups.streams());
     }
@@ -64,7 +65,7 @@ public record GroupChanges(GroupDirectory groups) {
         ofRule.keySet().removeIf(key -> !key.equals(PAUSED) && !ADMISSION.contains(key));
         options.keySet().removeAll(ofRule.keySet());
         if (!ofRule.isEmpty()) {
-            ruleFor(name, ofRule);
+            RuntimeRules.ruleFor(name, ofRule);
         }
         Pools.Creation pool;
         try {
@@ -105,22 +106,23 @@ public record GroupChanges(GroupDirectory groups) {
                             + " its workers subscribe to; see rotamq groups make-durable");
         }
         if (durable == null) {
-            return setRule(withPatterns(name, options), true).warnings();
+            return setRule(RuntimeRules.withPatterns(name, options), true).warnings();
         }
         Map<String, String> admission = new LinkedHashMap<>(options);
         admission.keySet().retainAll(ADMISSION);
-        SharingRule rule = admission.isEmpty() ? null : ruleFor(name, admission);
+        SharingRule rule = admission.isEmpty() ? null : RuntimeRules.ruleFor(name, admission);
         try {
             Redefinition redefinition = new Redefinition(groups, durable, options);
             List<String> warnings = new ArrayList<>(setDurable(name, options));
             if (rule != null) {
-                save(rule, true);
+                rules().save(rule, true);
                 for (SubscriptionDefinition.Change each : durable.subscription().changes()) {
-                    copyAdmission(name, new GroupName(name.share(), each.filter().toString()));
+                    rules().copyAdmission(
+                                    name, new GroupName(name.share(), each.filter().toString()));
                 }
             }
             if (redefinition.isChange() || rule != null) {
-                copyAdmission(name, redefinition.name());
+                rules().copyAdmission(name, redefinition.name());
             }
             warnings.addAll(redefinition.begin());
             Map<String, String> later = redefinition.laterOptions();
@@ -130,33 +132,6 @@ public record GroupChanges(GroupDirectory groups) {
             return warnings;
         } catch (StreamException e) {
             throw Refusals.of(e);
-        }
-    }
-
-    /** These options are in a rule, which names the filter. */
-    private void copyAdmission(GroupName from, GroupName to) throws ApiException {
-        Map<String, String> options =
-                new LinkedHashMap<>(
-                        groups.sharing()
-                                .rules()
-                                .runtime(new Glob(from.share()), new Glob(from.filter()))
-                                .map(SharingRule::texts)
-                                .orElse(Map.of()));
-        options.keySet().retainAll(ADMISSION);
-        if (!options.isEmpty() && !from.equals(to)) {
-            save(ruleFor(to, options), true);
-        }
-    }
-
-    /** Removes the rules that a deleted group had under its former and coming filters. */
-    void forgetOtherNames(SubscriptionDefinition deleted) throws ApiException {
-        for (SubscriptionFilter name : deleted.otherNames()) {
-            Glob share = new Glob(deleted.share());
-            Glob filter = new Glob(name.filter().toString());
-            if (!name.toString().contains("*")
-                    && groups.sharing().rules().runtime(share, filter).isPresent()) {
-                resetRule(share, filter);
-            }
         }
     }
 
@@ -175,7 +150,7 @@ public record GroupChanges(GroupDirectory groups) {
                                                 .equals(Set.of("share", "filter", PAUSED)))
                         .isPresent();
         if (!paused && onlyPause && !name.toString().contains("*")) {
-            resetRule(share, filter);
+            rules().reset(share, filter);
         }
         if (paused || isDurable(name) || groups.settings(name).get(GroupOption.PAUSED)) {
             set(name, Map.of(PAUSED, Boolean.toString(paused)));
@@ -191,7 +166,7 @@ public record GroupChanges(GroupDirectory groups) {
                 STRATEGY,
                 (_, value) ->
                         value.strip().equalsIgnoreCase("shared") ? "round_robin_per_group" : value);
-        SharingRule rule = parse(forRule);
+        SharingRule rule = RuntimeRules.parse(forRule);
         options.keySet().removeAll(Set.of("share", "filter"));
         if (options.isEmpty()) {
             throw ApiException.badRequest(
@@ -199,7 +174,7 @@ public record GroupChanges(GroupDirectory groups) {
                             + String.join(", ", SharingRule.keys()));
         }
         Set<GroupName> known = groups.active();
-        List<GroupName> matching = matching(rule.share(), rule.filter(), known);
+        List<GroupName> matching = RuntimeRules.matching(rule.share(), rule.filter(), known);
         refuseDurableOnly(options, rule, matching);
         List<String> warnings = new ArrayList<>();
         if (matching.isEmpty() && !isDefault(rule)) {
@@ -210,7 +185,7 @@ public record GroupChanges(GroupDirectory groups) {
                         ? 0
                         : setMatchingDurable(rule, matching, options, warnings);
         if (!rule.isEmpty()) {
-            save(rule, merged);
+            rules().save(rule, merged);
         }
         boolean anyPlain = matching.isEmpty() || !matching.stream().allMatch(this::isDurable);
         if (anyPlain && !Collections.disjoint(options.keySet(), FAILURE_OPTIONS)) {
@@ -219,38 +194,6 @@ public record GroupChanges(GroupDirectory groups) {
                             new GroupName(rule.share().pattern(), rule.filter().pattern())));
         }
         return new Outcome(rule, matching.size() - unchanged, warnings);
-    }
-
-    /** Removes a runtime rule; empty if there is none, else the warnings. */
-    Optional<List<String>> resetRule(Glob share, Glob filter) throws ApiException {
-        try {
-            if (!groups.sharing().reset(share, filter)) {
-                return Optional.empty();
-            }
-        } catch (Sharing.UnconfirmedChangeException e) {
-            throw ApiException.unavailable(String.valueOf(e.getMessage()));
-        }
-        return Optional.of(keptOptions(matching(share, filter, groups.durable().keySet())));
-    }
-
-    static List<GroupName> matching(Glob share, Glob filter, Set<GroupName> known) {
-        return known.stream()
-                .filter(name -> share.matches(name.share()) && filter.matches(name.filter()))
-                .sorted(Comparator.comparing(GroupName::toString))
-                .toList();
-    }
-
-    /** The warning that durable groups do not follow the default, or the removal of a rule. */
-    static List<String> keptOptions(List<GroupName> durable) {
-        return durable.isEmpty()
-                ? List.of()
-                : List.of(
-                        "Durable groups have their own options and keep them: %s%s. Change one with rotamq groups set NAME"
-                                .formatted(
-                                        durable.getFirst(),
-                                        durable.size() == 1
-                                                ? ""
-                                                : " and " + (durable.size() - 1) + " more"));
     }
 
     /** Returns how many durable groups stay as they are. A rule for one group fails with it. */
@@ -262,7 +205,7 @@ public record GroupChanges(GroupDirectory groups) {
             throws ApiException, IOException {
         List<GroupName> durable = matching.stream().filter(this::isDurable).toList();
         if (isDefault(rule)) {
-            warnings.addAll(keptOptions(durable));
+            warnings.addAll(RuntimeRules.keptOptions(durable));
             return durable.size();
         }
         int unchanged = 0;
@@ -319,7 +262,7 @@ public record GroupChanges(GroupDirectory groups) {
         }
         // The backlog from the time when the group was plain still follows its rule.
         if (Boolean.FALSE.equals(paused) && groups.settings(name).get(GroupOption.PAUSED)) {
-            save(ruleFor(name, Map.of(PAUSED, "false")), true);
+            rules().save(RuntimeRules.ruleFor(name, Map.of(PAUSED, "false")), true);
         }
         return warnings;
     }
@@ -367,50 +310,5 @@ public record GroupChanges(GroupDirectory groups) {
             throw ApiException.badRequest("type and strategy are the same option; give only one");
         }
         return options;
-    }
-
-    /** Refuses a name that a rule would read as a pattern. */
-    static GroupName literal(GroupName name) throws ApiException {
-        if (name.toString().contains("*")) {
-            throw ApiException.badRequest(
-                    "in a rule, * matches other groups too; use /api/v1/sharing/rules or rotamq"
-                            + " groups set --share");
-        }
-        return name;
-    }
-
-    private static Map<String, String> withPatterns(GroupName name, Map<String, String> options)
-            throws ApiException {
-        Map<String, String> texts = new LinkedHashMap<>(options);
-        texts.put("share", literal(name).share());
-        texts.put("filter", name.filter());
-        return texts;
-    }
-
-    static SharingRule ruleFor(GroupName name, Map<String, String> options) throws ApiException {
-        return parse(withPatterns(name, options));
-    }
-
-    private static SharingRule parse(Map<String, String> texts) throws ApiException {
-        try {
-            return SharingRule.runtime(texts);
-        } catch (ConfigurationException e) {
-            throw invalid(e);
-        }
-    }
-
-    private void save(SharingRule rule, boolean merged) throws ApiException {
-        try {
-            groups.sharing().set(rule, merged);
-        } catch (ConfigurationException e) {
-            throw invalid(e);
-        } catch (Sharing.UnconfirmedChangeException e) {
-            throw ApiException.unavailable(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private static ApiException invalid(ConfigurationException e) {
-        return ApiException.badRequest(
-                String.valueOf(e.getMessage()).replaceFirst("^request: ", ""));
     }
 }

@@ -65,7 +65,7 @@ final class GroupDeletion {
             throws ApiException, StreamException {
         GroupChanges changes = new GroupChanges(groups);
         Pools.Deletion deletion = changes.pools().delete(name.subscription(), discard);
-        changes.forgetOtherNames(durable.subscription());
+        changes.rules().forgetOtherNames(durable.subscription());
         return new Deleted(
                 name.toString(),
                 deletion.stream(),

@@ -9,6 +9,7 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
 import io.rotamq.core.share.Tally;
+import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
@@ -183,7 +184,7 @@ final class GroupReport {
                         .failing()
                         .pausedWorkers(merger.pausedWorkers(group.name()))
                         .progress(connected)
-                        .moving(groups.streams().importProgress(group.name().subscription()))
+                        .moving(importProgress(group.name()))
                         .disk(merger.diskUsed(group.name()))
                         .deadLettersNearLimit(
                                 deadLetters.expiring().contains(group.name().toString()), groups)
@@ -272,5 +273,9 @@ final class GroupReport {
         view.put("client-id", worker.clientId())
                 .put("jobs", worker.jobs())
                 .put("lease-left-seconds", GroupFigures.seconds((double) worker.millisLeft()));
+    }
+
+    private ImportProgress importProgress(GroupName name) {
+        return groups.streams().conversions().importProgress(name.subscription());
     }
 }

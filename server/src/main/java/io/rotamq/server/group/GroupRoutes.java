@@ -334,7 +334,7 @@ public final class GroupRoutes implements ApiModule {
             return List.of();
         }
         GroupConversion.Outcome plan =
-                groups.streams().dryRun().makeDurable(name.subscription(), options);
+                groups.streams().dryRun().conversions().makeDurable(name.subscription(), options);
         return plan.dryRun()
                 ? List.of()
                 : List.of(backlogLosses().over(name, plan.stream().retention()));
@@ -342,10 +342,11 @@ public final class GroupRoutes implements ApiModule {
 
     private Object makeDurable(GroupName name, Map<?, ?> options) throws StreamException {
         GroupConversion.Outcome outcome =
-                groups.streams().makeDurable(name.subscription(), options);
+                groups.streams().conversions().makeDurable(name.subscription(), options);
         Map<String, Object> view = StreamViews.of(outcome);
         view.put("retries", RetryText.of(outcome.subscription().options(), true));
-        ImportProgress progress = groups.streams().importProgress(name.subscription());
+        ImportProgress progress =
+                groups.streams().conversions().importProgress(name.subscription());
         if (!progress.isDone()) {
             view.put("moving", GroupProblems.describe(progress));
         }

@@ -62,7 +62,8 @@ public final class PoolRoutes implements ApiModule {
         view.put("retries", RetryText.of(pool.subscription().options(), true));
         view.put("command", worker.of(name));
         view.put("warnings", pool.warnings());
-        ImportProgress progress = groups.streams().importProgress(name.subscription());
+        ImportProgress progress =
+                groups.streams().conversions().importProgress(name.subscription());
         if (!progress.isDone()) {
             view.put("moving", GroupProblems.describe(progress));
         }

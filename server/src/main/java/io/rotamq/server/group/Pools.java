@@ -69,7 +69,7 @@ public record Pools(Streams streams, StreamService service) {
             }
         }
         Creation existing = existing(group, request);
-        service.awaitImport(group);
+        service.conversions().awaitImport(group);
         return existing;
     }
 
@@ -80,7 +80,7 @@ public record Pools(Streams streams, StreamService service) {
                         != null;
         GroupConversion.Outcome made =
                 plain
-                        ? service.makeDurable(group, stated)
+                        ? service.conversions().makeDurable(group, stated)
                         : subscribe(group, new LinkedHashMap<>(stated));
         List<String> warnings = new ArrayList<>(made.warnings());
         warnings.addAll(DuplicateShareNames.ofCreated(group, streams.catalog()));
@@ -275,7 +275,7 @@ public record Pools(Streams streams, StreamService service) {
         LaterJobs later = LaterJobs.read(streams, service, group);
         long lag = status.lag() + later.count();
         boolean uncounted =
-                !service.importProgress(group).isDone()
+                !service.conversions().importProgress(group).isDone()
                         || status.partitions().size() < stream.partitions()
                         || later.uncounted() > 0;
         if (!discard && (lag > 0 || uncounted)) {

@@ -174,7 +174,7 @@ final class Redefinition {
                             + " restart the broker, which keeps the group and its jobs; then repeat"
                             + " this");
         }
-        if (!service.importProgress(group.group()).isDone()) {
+        if (!service.conversions().importProgress(group.group()).isDone()) {
             throw StreamException.conflict(
                     "the backlog of %s is still moving into its stream; try again after that"
                             .formatted(group.group()));

@@ -110,7 +110,7 @@ public record SharingRoutes(GroupDirectory groups, GroupRoutes groupRoutes) impl
 
     private Object reset(ApiRequest request) throws ApiException, IOException {
         GroupName group = scope(request);
-        GroupName patterns = group == null ? ALL : GroupChanges.literal(group);
+        GroupName patterns = group == null ? ALL : RuntimeRules.literal(group);
         Glob share = new Glob(patterns.share());
         Glob filter = new Glob(patterns.filter());
         return Consent.of(request)
@@ -120,15 +120,15 @@ public record SharingRoutes(GroupDirectory groups, GroupRoutes groupRoutes) impl
     /** Without the rule, a stricter one may apply. */
     private List<Loss> lossesOfReset(Glob share, Glob filter)
             throws ApiException, StreamException, IOException {
-        return groupRoutes.backlogLosses().of(copy -> copy.resetRule(share, filter));
+        return groupRoutes.backlogLosses().of(copy -> copy.rules().reset(share, filter));
     }
 
     private Map<String, Object> reset(@Nullable GroupName group, Glob share, Glob filter)
             throws ApiException {
-        new GroupChanges(groups).resetRule(share, filter);
+        new RuntimeRules(groups).reset(share, filter);
         return show(
                 group,
-                GroupChanges.keptOptions(
+                RuntimeRules.keptOptions(
                         group != null && groups.durable(group) != null
                                 ? List.of(group)
                                 : List.of()));
@@ -191,8 +191,8 @@ public record SharingRoutes(GroupDirectory groups, GroupRoutes groupRoutes) impl
 
     private Map<String, Object> resetRule(Glob share, Glob filter) throws ApiException {
         List<String> warnings =
-                new GroupChanges(groups)
-                        .resetRule(share, filter)
+                new RuntimeRules(groups)
+                        .reset(share, filter)
                         .orElseThrow(
                                 () ->
                                         ApiException.notFound(
@@ -203,7 +203,7 @@ public record SharingRoutes(GroupDirectory groups, GroupRoutes groupRoutes) impl
         return answer(
                 share,
                 filter,
-                GroupChanges.matching(share, filter, groups.active()).size(),
+                RuntimeRules.matching(share, filter, groups.active()).size(),
                 warnings);
     }
 

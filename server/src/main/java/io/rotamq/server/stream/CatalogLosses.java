@@ -95,7 +95,7 @@ public final class CatalogLosses {
         SubscriptionFilter group = status.definition().group();
         LaterJobs later = LaterJobs.read(streams.streams(), streams, group);
         boolean counted =
-                streams.importProgress(group).isDone()
+                streams.conversions().importProgress(group).isDone()
                         && status.partitions().size() == stream.definition().partitions()
                         && later.uncounted() == 0;
         losses.add(

@@ -101,7 +101,7 @@ public record GapRoutes(Streams streams, StreamService service) implements ApiMo
     private Listed list(StreamDefinition stream, ApiRequest request) throws StreamException {
         sequenceOf(stream);
         Map<String, String> query = request.query();
-        StreamRoutes.allowOnly(query, KEY, "limit");
+        MessageRequests.allowOnly(query, KEY, "limit");
         long limit = number("limit", query.getOrDefault("limit", "100"), 1, MAX_LIMIT);
         String key = bounded(KEY, query.get(KEY));
         GapRequest asked = new GapRequest(Action.LIST, key, null, limit);

@@ -10,10 +10,7 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.Streams;
-import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.memory.DispatchBudget;
@@ -28,16 +25,13 @@ import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import io.rotamq.server.stream.conversion.GroupConversion;
 import io.rotamq.server.stream.conversion.SubscriptionPatch;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.NOPLogger;
@@ -48,8 +42,6 @@ import org.slf4j.helpers.NOPLogger;
  */
 public final class StreamService {
     private static final Logger LOG = LoggerFactory.getLogger(StreamService.class);
-    private static final Duration IMPORT_WAIT = Duration.ofSeconds(3);
-    private static final Duration IMPORT_POLL = Duration.ofMillis(5);
 
     private final Streams streams;
     private final Catalog file;
@@ -102,48 +94,6 @@ public final class StreamService {
     /** The same for one of its subscriptions. */
     public boolean isInFile(String name, SubscriptionFilter group) {
         return file.find(name).flatMap(stream -> stream.subscription(group)).isPresent();
-    }
-
-    /**
-     * Makes a plain group a durable subscription with equivalent options, in the stream that fits
-     * it or in a new one. Its members stay connected. Waits a few seconds for its backlog to move;
-     * see {@link #importProgress}.
-     */
-    public GroupConversion.Outcome makeDurable(SubscriptionFilter group, Map<?, ?> request)
-            throws StreamException {
-        GroupConversion conversion =
-                GroupConversion.ofPlain(group, streams.host().routes(), request);
-        Catalog before = streams.catalog();
-        GroupConversion.Outcome plan = conversion.plan(before);
-        if (before.serving(group).isEmpty()) {
-            checkMembers(group);
-        }
-        if (conversion.isDryRun()) {
-            before.with(plan.stream()).resolve(before, () -> 0);
-            return plan;
-        }
-        change(current -> current.with(conversion.plan(current).stream()));
-        if (before.serving(group).isEmpty()) {
-            log(LOG).info("Made {} durable in stream {}", group, plan.stream().name());
-        }
-        awaitImport(group);
-        return plan;
-    }
-
-    public void awaitImport(SubscriptionFilter group) {
-        long deadline = System.nanoTime() + IMPORT_WAIT.toNanos();
-        while (!importProgress(group).isDone() && System.nanoTime() < deadline) {
-            LockSupport.parkNanos(IMPORT_POLL.toNanos());
-        }
-    }
-
-    /** How far the backlog that a group had while it was plain has moved into its stream. */
-    public ImportProgress importProgress(SubscriptionFilter group) {
-        return streams.catalog()
-                .serving(group)
-                .flatMap(stream -> stream.subscription(group))
-                .map(streams.imports()::progress)
-                .orElse(ImportProgress.DONE);
     }
 
     StreamSearch search(String name, StreamSearch.Query query) throws StreamException {
@@ -382,6 +332,10 @@ public final class StreamService {
         return status(name, group);
     }
 
+    public Conversions conversions() {
+        return new Conversions(streams, this);
+    }
+
     public Seeks seeks() {
         return new Seeks(streams, this);
     }
@@ -403,20 +357,7 @@ public final class StreamService {
         return BlockingCall.of(then -> streams.read(known, partition, from, max, then));
     }
 
-    /** A member at QoS 0 would lose its subscription, and be refused when it subscribes again. */
-    private void checkMembers(SubscriptionFilter name) throws StreamException {
-        Group group = streams.host().routes().group(name);
-        Roster roster = group == null ? Roster.EMPTY : group.roster();
-        for (int i = 0; i < roster.size(); i++) {
-            if (roster.member(i).grant().qos() == 0) {
-                throw StreamException.conflict(
-                        "a durable group needs acknowledgements, but %s has subscribed with QoS 0; let it subscribe with QoS 1, or unsubscribe"
-                                .formatted(roster.member(i).recipient().clientId()));
-            }
-        }
-    }
-
-    private void change(Streams.Change change) throws StreamException {
+    void change(Streams.Change change) throws StreamException {
         BlockingCall.<Catalog>of(then -> streams.change(change, then));
     }
 

@@ -14,7 +14,6 @@ import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.purge.Purges;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,12 +25,9 @@ import java.util.Objects;
  * letter. Owned by the stream's shard, which runs one request at a time.
  */
 public final class DeadLetterQueue {
-    private static final int PAGE = 512;
 
     /** After this time a request ends with what it has done. */
     private static final long WORK_MILLIS = 1_500;
-
-    private static final long MAX_LISTED_BYTES = 1 << 20;
 
     /** Fewer records than this are simply scanned again after a restart. */
     private static final long MAX_UNSAVED = 10_000;
@@ -43,6 +39,7 @@ public final class DeadLetterQueue {
     private final RetentionWarning warning;
     private final DiscardedLetters discarded;
     private final RefusingFilter refusing;
+    private final DeadLetterReader reader;
 
     /** By group, the offset before which an earlier release has redriven every letter. */
     private final Map<String, Long> redrivenBefore = new HashMap<>();
@@ -80,6 +77,7 @@ public final class DeadLetterQueue {
         this.loop = loop;
         this.groups = groups;
         this.warning = new RetentionWarning(stream, partition, loop);
+        this.reader = new DeadLetterReader(partition);
         this.refusing = new RefusingFilter(partition);
         this.discarded = new DiscardedLetters(partition, purges);
     }
@@ -193,7 +191,7 @@ public final class DeadLetterQueue {
         }
         partition.read(
                 index.scanned(),
-                (int) Math.min(PAGE, end - index.scanned()),
+                (int) Math.min(DeadLetterReader.PAGE, end - index.scanned()),
                 then.after(
                         records -> {
                             records.forEach(this::index);
@@ -280,7 +278,7 @@ public final class DeadLetterQueue {
                 then.after(_ -> then.done(reply(end, listed, decided, Findings.NONE)));
         switch (request.action()) {
             case COUNT -> reply.done(true);
-            case LIST -> list(chosen, listed, 0, reply);
+            case LIST -> reader.list(chosen, listed, 0, reply);
             case REDRIVE -> redrive(group, chosen, decided, reply);
             case OLDEST, NEWEST, SELECT, CAUSES, FIND -> search(request, end, then);
             case DISCARD ->
@@ -352,73 +350,13 @@ public final class DeadLetterQueue {
         }
     }
 
-    /**
-     * The records of some offsets.
-     *
-     * @param rest the offsets that it does not cover
-     */
-    private record Page(List<StreamRecord> records, List<Long> rest) {}
-
-    private void read(List<Long> offsets, Callback<Page> then) {
-        long first = offsets.getFirst();
-        long span =
-                1
-                        + offsets.stream()
-                                .takeWhile(each -> each < first + PAGE)
-                                .reduce(first, Math::max)
-                        - first;
-        partition.read(
-                first,
-                (int) span,
-                then.after(
-                        records -> {
-                            long last =
-                                    records.isEmpty() ? Long.MAX_VALUE : records.getLast().offset();
-                            int covered =
-                                    (int) offsets.stream().takeWhile(each -> each <= last).count();
-                            then.done(
-                                    new Page(
-                                            records.stream()
-                                                    .filter(
-                                                            each ->
-                                                                    Collections.binarySearch(
-                                                                                    offsets,
-                                                                                    each.offset())
-                                                                            >= 0)
-                                                    .toList(),
-                                            offsets.subList(covered, offsets.size())));
-                        }));
-    }
-
-    private void list(
-            List<Long> offsets, List<StreamRecord> listed, long bytes, Callback<Boolean> then) {
-        if (offsets.isEmpty() || bytes >= MAX_LISTED_BYTES) {
-            then.done(true);
-            return;
-        }
-        read(
-                offsets,
-                then.after(
-                        page -> {
-                            listed.addAll(page.records());
-                            list(
-                                    page.rest(),
-                                    listed,
-                                    bytes
-                                            + page.records().stream()
-                                                    .mapToLong(StreamRecord::size)
-                                                    .sum(),
-                                    then);
-                        }));
-    }
-
     private void redrive(
             String group, List<Long> offsets, List<Long> decided, Callback<Boolean> then) {
         if (offsets.isEmpty() || loop.now() > deadline) {
             then.done(true);
             return;
         }
-        read(
+        reader.read(
                 offsets,
                 then.after(
                         page -> {

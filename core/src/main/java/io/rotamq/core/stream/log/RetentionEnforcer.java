@@ -130,17 +130,6 @@ public final class RetentionEnforcer {
         return ranges;
     }
 
-    /** The first offset of a record that is not older than a time, nor before a position. */
-    private static void firstWithin(
-            TimeIndex index, long minTime, long minPosition, Callback<Long> then) {
-        if (index.startsBefore(minTime, minPosition)) {
-            index.partition.search(
-                    record -> record.time() >= minTime && record.position() >= minPosition, then);
-        } else {
-            then.done(0L);
-        }
-    }
-
     private void trim(TimeIndex index, long to, Callback<Long> then) {
         Partition partition = index.partition;
         // A restored backup may refer to cold segments that have been deleted since.
@@ -165,6 +154,7 @@ public final class RetentionEnforcer {
     private final class Pass {
         private final Retention retention;
         private final long now;
+        private final RetentionSearch search;
         private final long minTime;
 
         /** Finished records from this time on are kept. */
@@ -178,6 +168,7 @@ public final class RetentionEnforcer {
         Pass(Retention retention, Clock clock) {
             this.retention = retention;
             this.now = clock.wallMillis();
+            this.search = new RetentionSearch(now);
             this.minTime =
                     retention.maxAge() == 0
                             ? Long.MIN_VALUE
@@ -236,7 +227,7 @@ public final class RetentionEnforcer {
             long minOffset = lowerBound(partition.end(), retention.maxMessages());
             long minPosition = lowerBound(partition.endPosition(), retention.maxBytes());
             Callback<Long> done = trimmed;
-            firstCurrent(
+            search.firstCurrent(
                     index,
                     minTime,
                     minPosition,
@@ -258,7 +249,7 @@ public final class RetentionEnforcer {
                     || readers.acknowledged(partition) <= partition.start()) {
                 trim.done(keptSince == Long.MAX_VALUE ? Long.MAX_VALUE : 0);
             } else {
-                firstCurrent(index, keptSince, Long.MIN_VALUE, trim);
+                search.firstCurrent(index, keptSince, Long.MIN_VALUE, trim);
             }
         }
 
@@ -280,55 +271,6 @@ public final class RetentionEnforcer {
                 readers.evicted(evicted);
             }
             return first + evicted;
-        }
-
-        /** As {@link #firstWithin}, also past records whose time is wrong. */
-        private void firstCurrent(
-                TimeIndex index, long since, long minPosition, Callback<Long> then) {
-            outdatedFuture(
-                    index,
-                    since,
-                    then.after(
-                            outdated ->
-                                    firstWithin(
-                                            index,
-                                            since,
-                                            minPosition,
-                                            then.after(
-                                                    first ->
-                                                            then.done(
-                                                                    Math.max(first, outdated))))));
-        }
-
-        /**
-         * Records that a wrong clock dated in the future are as old as the next that it did not.
-         * The result is their end if the partition starts with them and they are too old, otherwise
-         * 0.
-         */
-        private void outdatedFuture(TimeIndex index, long since, Callback<Long> then) {
-            long future = now + Partition.MAX_SKEW_MILLIS;
-            Partition partition = index.partition;
-            if (since == Long.MIN_VALUE || !index.startsAfter(future)) {
-                then.done(0L);
-                return;
-            }
-            partition.search(
-                    record -> record.time() <= future,
-                    then.after(
-                            offset ->
-                                    partition.recordAt(
-                                            offset,
-                                            then.after(
-                                                    next ->
-                                                            then.done(
-                                                                    next.filter(
-                                                                                            record ->
-                                                                                                    record
-                                                                                                                    .time()
-                                                                                                            < since)
-                                                                                    .isPresent()
-                                                                            ? offset
-                                                                            : 0L)))));
         }
 
         private static long lowerBound(long end, long limit) {
@@ -397,7 +339,7 @@ public final class RetentionEnforcer {
         private void remove(TimeIndex index, List<Removal> removals, Callback<Long> then) {
             long offset = removals.stream().mapToLong(Removal::offset).max().orElseThrow();
             long position = removals.stream().mapToLong(Removal::position).max().orElseThrow();
-            firstWithin(
+            RetentionSearch.firstWithin(
                     index,
                     Long.MIN_VALUE,
                     position,
