@@ -233,7 +233,8 @@ public final class NonSharedForwarder {
         copy.incarnation = registered == null ? peer.incarnation() : registered.incarnation();
         queue.bytes += message.size();
         shard.memory().charge(message.size());
-        if (message.qos() == 2) {
+        // Earlier copies may wait there, if the peer had a persistent subscriber until now.
+        if (message.qos() == 2 || !queue.queued.isEmpty()) {
             enqueue(queue, copy);
             return;
         }

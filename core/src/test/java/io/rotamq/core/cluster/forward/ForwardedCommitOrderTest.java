@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.ClusterClient;
 import io.rotamq.core.ClusterWorld;
 import io.rotamq.core.port.GroupSettings;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A subscriber's node crashes while it stores another node's messages, and gets them again. */
+/** Messages for another node's subscribers keep their order while one of them awaits a commit. */
 class ForwardedCommitOrderTest {
     private final ClusterWorld world =
             new ClusterWorld(1, 2, GroupSettings.DEFAULTS, true, "n1", "n2");
@@ -44,5 +45,30 @@ class ForwardedCommitOrderTest {
         world.pass(500);
 
         assertThat(again.received).containsExactly("1", "2");
+    }
+
+    @Test
+    void aCopyThatIsNotStoredStaysBehindOneThatIs() {
+        ClusterWorld.Box n2 = world.box("n2");
+        ClusterClient publisher = world.box("n1").client(0, "publisher");
+        ClusterClient persistent = n2.client(0, "persistent");
+        ClusterClient clean = new ClusterClient(n2.node, 0, "clean").connect(100, 0);
+        world.pass(1_100);
+        persistent.subscribe("t", 1);
+        clean.subscribe("t", 1);
+        world.pass(200);
+
+        // The first message waits for its commit, and the second behind it.
+        world.box("n1").storing = false;
+        publisher.publish("t", 2, "1");
+        publisher.publish("t", 1, "2");
+        persistent.unsubscribe("t");
+        world.pass(200);
+        publisher.publish("t", 1, "3");
+        world.settle();
+        world.box("n1").storing = true;
+        world.pass(200);
+
+        assertThat(clean.received).containsSubsequence("2", "3");
     }
 }
