@@ -104,6 +104,10 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
         if (backlog.policy().usesQos0Queue(entry.message())) {
             return false;
         }
+        if (entry.ref() == null && size() == 0 && !takeover.awaitsMore()) {
+            // Its successors may be stored already, and would be recovered ahead of its page.
+            return false;
+        }
         boolean behind = isBehind(entry, paged.boundary());
         hadUnordered |= entry.ref() == null || (!behind && takeover.awaitsMore());
         if (!hadUnordered && !behind) {
