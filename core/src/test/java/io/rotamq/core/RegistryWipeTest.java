@@ -15,23 +15,24 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The registry loses its data at any step of a session's migration, or while all nodes are down.
- * Every second seed has one replica.
+ * Every second seed has one replica. It takes {@code -Dsim.first} and {@code -Dsim.seeds}.
  */
 class RegistryWipeTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
+    private static final long FIRST = Long.getLong("sim.first", 0);
     private static final int SEEDS =
             Integer.getInteger("sim.seeds", Boolean.getBoolean("rotamq.full") ? 6_000 : 100);
 
     @Test
     void theSessionAndItsQueueSurvive() {
-        assertThat(LongStream.range(0, SEEDS).mapToObj(RegistryWipeTest::run))
+        assertThat(LongStream.range(FIRST, FIRST + SEEDS).mapToObj(RegistryWipeTest::run))
                 .filteredOn(outcome -> !outcome.endsWith("present, [before, after]"))
                 .isEmpty();
     }
 
     @Test
     void nothingIsLostWhenAllNodesRestartInAnyOrder() {
-        assertThat(LongStream.range(0, SEEDS).mapToObj(RegistryWipeTest::restartAll))
+        assertThat(LongStream.range(FIRST, FIRST + SEEDS).mapToObj(RegistryWipeTest::restartAll))
                 .filteredOn(outcome -> !outcome.endsWith("present, missing []"))
                 .isEmpty();
     }

@@ -42,6 +42,7 @@ public final class SimLink implements Link {
     @Override
     public void connect(String peer, long process, String address) {
         Long before = wanted.put(peer, process);
+        network.wanted();
         if (before != null && before != process) {
             network.part(this, peer);
         }

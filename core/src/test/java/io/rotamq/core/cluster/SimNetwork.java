@@ -27,6 +27,9 @@ public final class SimNetwork {
     private final Set<Pair> cuts = new HashSet<>();
     private final Set<String> paused = new HashSet<>();
 
+    /** False from a search that found no two nodes that can meet, until something may allow it. */
+    private boolean mayMeet;
+
     private record Pair(String from, String to) {}
 
     /** What can happen now. */
@@ -100,6 +103,7 @@ public final class SimNetwork {
 
     public void heal(String from, String to) {
         cuts.remove(new Pair(from, to));
+        mayMeet = true;
     }
 
     /** The process stands still. */
@@ -109,6 +113,7 @@ public final class SimNetwork {
 
     public void resume(String node) {
         paused.remove(node);
+        mayMeet = true;
     }
 
     /** The stream breaks; a part of what was on its way, perhaps all, still arrives. */
@@ -151,6 +156,12 @@ public final class SimNetwork {
         for (Stream stream : streams.values()) {
             addEvents(stream, events);
         }
+        mayMeet = mayMeet && addMeetings(events);
+        return events;
+    }
+
+    private boolean addMeetings(List<Event> events) {
+        int before = events.size();
         for (SimLink from : nodes.values()) {
             for (String peer : from.wanted.keySet()) {
                 SimLink to = nodes.get(peer);
@@ -159,7 +170,7 @@ public final class SimNetwork {
                 }
             }
         }
-        return events;
+        return events.size() > before;
     }
 
     private void addEvents(Stream stream, List<Event> events) {
@@ -194,11 +205,11 @@ public final class SimNetwork {
     }
 
     private boolean isRunning(SimLink link) {
-        return !link.dead && !paused.contains(link.node);
+        return !link.dead && (paused.isEmpty() || !paused.contains(link.node));
     }
 
     private boolean isOpen(SimLink from, SimLink to) {
-        return !cuts.contains(new Pair(from.node, to.node));
+        return cuts.isEmpty() || !cuts.contains(new Pair(from.node, to.node));
     }
 
     private boolean areConnected(SimLink one, SimLink other) {
@@ -221,6 +232,7 @@ public final class SimNetwork {
     private void tellDown(Stream stream, String reason) {
         interrupt(stream);
         stream.over = true;
+        mayMeet = true;
         if (stream.up) {
             stream.up = false;
             stream.from.listener().down(stream.to.node, reason);
@@ -248,6 +260,11 @@ public final class SimNetwork {
             stream.flight.add(frame);
         }
         return Sent.QUEUED;
+    }
+
+    /** A node wants a process that it did not want before. */
+    void wanted() {
+        mayMeet = true;
     }
 
     /** The node does not want the other any more, or another process of it: both streams end. */

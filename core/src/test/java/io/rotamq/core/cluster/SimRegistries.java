@@ -138,6 +138,12 @@ public final class SimRegistries {
         return values;
     }
 
+    /** The value of one key; null for none. */
+    public @Nullable String value(String key) {
+        Entry there = entry(key);
+        return there == null ? null : there.value();
+    }
+
     /** Writes done so far, those included that changed nothing. */
     public long writes() {
         return writes;

@@ -298,7 +298,8 @@ public final class SimRegistry implements Registry {
 
     /** Without a connection only what is lost on the way, and was answered as failed, is done. */
     private boolean hasWork() {
-        return requests.values().stream().anyMatch(queue -> canBeDone(queue.element()));
+        return !requests.isEmpty()
+                && requests.values().stream().anyMatch(queue -> canBeDone(queue.element()));
     }
 
     private boolean canBeDone(Request request) {

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
  * A subscriber with a long queue moves between nodes, and either end of the transfer crashes or
  * stalls while its pages follow. Every message must arrive once and in order. It takes {@code
  * -Dsim.first} and {@code -Dsim.seeds}.
+ *
+ * <p>It has found a planted fault by which a page is repeated between nodes.
  */
 class PageTransferSimulationTest {
     private static final int FIRST = Integer.getInteger("sim.first", 1);

@@ -29,6 +29,11 @@ import org.junit.jupiter.api.Test;
  * A subscriber and a group fall far behind a publisher, while shards and store work in any order
  * and the process crashes. Every acknowledged message must arrive once, and in order: for the
  * group, that of its key. It takes {@code -Dsim.first} and {@code -Dsim.seeds}.
+ *
+ * <p>It has found these planted faults: an uncommitted message is paged; a message's record is
+ * released before its page is submitted; a new message overtakes the pages; a loaded message is
+ * recovered behind them; a key passes its own pages; a summary is not saved; the tail keeps its
+ * sequence numbers when paging ends.
  */
 class PagingSimulationTest {
     private static final int FIRST = Integer.getInteger("sim.first", 1);

@@ -26,6 +26,10 @@ import org.junit.jupiter.api.Test;
 /**
  * Delayed messages for a stream on three simulated nodes, through broken links, elections, crashes
  * and partitions. {@code -Ddelay.seeds} sets the number of runs, {@code -Ddelay.seed} repeats one.
+ *
+ * <p>It has found these planted faults: a row is deleted before its release is committed; a new
+ * leader's clock is ahead, or it forgets the totals; a producer's cursor is not committed with its
+ * rows.
  */
 class DelayedSimulationTest {
     private static final int SEEDS =

@@ -27,6 +27,12 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Seeded runs of workers with leases, whose jobs take time, through faults of their connections and
  * of the broker. {@link LeaseChecker} has the properties. Repeat one run with {@code
  * -Dstream.seed=N}.
+ *
+ * <p>It has found these planted faults: a new leader does not wait for claims, ignores repeated
+ * results, or takes the report of an earlier connection for a claim; a lease ends with its
+ * connection, leaves the handlers no time to stop, or is confirmed without a commit; a node stops
+ * reporting the jobs of a connection that has ended. It has missed that a shortened lease takes
+ * effect too early.
  */
 class LeaseSimulationTest {
     private static final int SEEDS =

@@ -118,7 +118,7 @@ final class Faults {
     }
 
     private boolean hasStore(Host host) {
-        return world.registries.values().containsKey(new RegistryKey.OfStore(host.name).text());
+        return world.registries.value(new RegistryKey.OfStore(host.name).text()) != null;
     }
 
     /** Survivors adopt the nodes without a lease; true while one is left to hand over. */

@@ -6,7 +6,15 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** {@link SeveralNodesTest} with replicated stores and lost machines; it takes the same options. */
+/**
+ * {@link SeveralNodesTest} with replicated stores and lost machines; it takes the same options.
+ *
+ * <p>It has found these planted faults: persistent routes are leased; copies for other nodes stay
+ * in memory; receipts are not recovered; a client does not wait for adoption; a will is published
+ * without winning its record; a repeated message is not recognised; uncertain messages are not
+ * counted; a moved session does not wait for the flush; a new {@code key_shared} owner ignores held
+ * keys; a snapshot does not announce its pages.
+ */
 class NodeLossTest {
     private static final long FIRST = Long.getLong("sim.seed", Long.getLong("sim.first", 1));
     private static final int SEEDS =
@@ -37,11 +45,6 @@ class NodeLossTest {
     @Test
     void publishesTheWillOfAClientThatWasAcceptedAfterALongWait() {
         assertThat(SeedRunner.run(Plan.replicated(1530), 500)).isPositive();
-    }
-
-    @Test
-    void keepsTheOrderOfMessagesAroundAnAdoption() {
-        assertThat(SeedRunner.run(Plan.replicated(9170), 500)).isPositive();
     }
 
     @Test

@@ -8,7 +8,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@link SeveralNodesTest} with a {@link RoamingWorkload}; it takes the same options. */
+/**
+ * {@link SeveralNodesTest} with a {@link RoamingWorkload}; it takes the same options.
+ *
+ * <p>It has found these planted faults: a held message is paged; a session that moves again forgets
+ * its wait for the earlier owner; the wait of an idle session runs out while its previous owner is
+ * away; the previous owner withdraws its route before it has committed the end of its
+ * subscriptions; a CONNACK does not wait for the previous connection's will.
+ */
 class RoamingTest {
     private static final long FIRST = Long.getLong("sim.seed", Long.getLong("sim.first", 1));
     private static final int SEEDS =

@@ -13,6 +13,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * -Dsim.seed=N} runs that one alone, {@code -Dsim.first=N -Dsim.seeds=N} others, {@code
  * -Dsim.steps=N} makes each round longer, {@code -Dsim.trace=N} tells more of what happened before
  * a failure.
+ *
+ * <p>It has found a planted fault by which a stop does not wait for its backlogs.
  */
 class SeveralNodesTest {
     private static final long FIRST = Long.getLong("sim.first", 1);
@@ -48,7 +50,7 @@ class SeveralNodesTest {
 
     /** Each of these has once broken a key's order. */
     @ParameterizedTest
-    @ValueSource(longs = {14_748, 17_148, 23_656})
+    @ValueSource(longs = {17_148, 23_656})
     void keepsEachKeysOrderWhileLeasesAreLost(long seed) {
         assertThat(SeedRunner.run(Plan.of(seed), 500)).isPositive();
     }

@@ -178,7 +178,7 @@ final class StatusChecker implements Checker, ClientObserver, NodeObserver {
         String registration = new RegistryKey.OfNode(open.host.name).text();
         if (will != null
                 && open.device.expiry == 0
-                && !world.registries.values().containsKey(registration)) {
+                && world.registries.value(registration) == null) {
             status.unrecorded.add(will);
             forgetRecorded(open.device);
         }
@@ -189,7 +189,7 @@ final class StatusChecker implements Checker, ClientObserver, NodeObserver {
     }
 
     private boolean isRecorded(Device device, int will) {
-        String record = world.registries.values().get(new RegistryKey.OfOwner(device.id).text());
+        String record = world.registries.value(new RegistryKey.OfOwner(device.id).text());
         byte[] payload = String.valueOf(will).getBytes(StandardCharsets.UTF_8);
         String field =
                 "will-payload=" + Base64.getEncoder().withoutPadding().encodeToString(payload);

@@ -257,7 +257,7 @@ final class WillChecker implements Checker, ClientObserver, NodeObserver {
     /** Whether the registry still has it. */
     private boolean isRecorded(ExpectedWill expected) {
         String key = new RegistryKey.OfOwner(expected.device.id).text();
-        return holds(world.registries.values().get(key), expected);
+        return holds(world.registries.value(key), expected);
     }
 
     private static boolean holds(@Nullable String record, ExpectedWill expected) {
@@ -290,8 +290,7 @@ final class WillChecker implements Checker, ClientObserver, NodeObserver {
     }
 
     private boolean isClaimed(ExpectedWill expected, Host host) {
-        String record =
-                world.registries.values().get(new RegistryKey.OfOwner(expected.device.id).text());
+        String record = world.registries.value(new RegistryKey.OfOwner(expected.device.id).text());
         return record != null && host.name.equals(RecordFields.parse(record).text("claimed-by"));
     }
 

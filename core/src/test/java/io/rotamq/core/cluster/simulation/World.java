@@ -8,11 +8,8 @@ import io.rotamq.core.registry.RecordFields;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.RegistryKey;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +30,7 @@ final class World {
     final SimNetwork network;
     final List<SimConnection> connections = new ArrayList<>();
     final List<NodeObserver> observers = new ArrayList<>();
-    private final Map<String, Host> hosts = new LinkedHashMap<>();
+    private final List<Host> hosts;
     private final @Nullable List<String> log;
     private long now;
     private long late;
@@ -54,11 +51,13 @@ final class World {
                     }
                 });
         boolean skewed = random.nextInt(3) == 0;
+        List<Host> created = new ArrayList<>();
         for (int i = 0; i < plan.nodes(); i++) {
             long skew = skewed ? random.nextInt(4_000) : 0;
-            hosts.put(NAMES[i], new Host(this, NAMES[i], skew));
+            created.add(new Host(this, NAMES[i], skew));
         }
-        hosts.values().forEach(this::start);
+        hosts = List.copyOf(created);
+        hosts.forEach(this::start);
     }
 
     long now() {
@@ -73,7 +72,7 @@ final class World {
     /** By how much the clocks of machines differ. */
     long skew() {
         LongSummaryStatistics skews =
-                hosts.values().stream().mapToLong(host -> host.skew).summaryStatistics();
+                hosts.stream().mapToLong(host -> host.skew).summaryStatistics();
         return skews.getMax() - skews.getMin();
     }
 
@@ -90,16 +89,16 @@ final class World {
 
     /** The node that owns a session by the registry's word; null for none. */
     @Nullable String owner(String clientId) {
-        String record = registries.values().get(new RegistryKey.OfOwner(clientId).text());
+        String record = registries.value(new RegistryKey.OfOwner(clientId).text());
         return record == null ? null : RecordFields.parse(record).text("node");
     }
 
     List<Host> hosts() {
-        return List.copyOf(hosts.values());
+        return hosts;
     }
 
     Host host(int index) {
-        return Objects.requireNonNull(hosts.get(NAMES[index]));
+        return hosts.get(index);
     }
 
     <T> T pick(List<T> some) {
@@ -174,14 +173,14 @@ final class World {
         observers.forEach(NodeObserver::beforeTimePasses);
         now += millis;
         registries.advance(millis);
-        hosts.values().forEach(Host::tick);
+        hosts.forEach(Host::tick);
     }
 
     long dropped(DropReason reason) {
-        return hosts.values().stream().mapToLong(host -> host.dropped(reason)).sum();
+        return hosts.stream().mapToLong(host -> host.dropped(reason)).sum();
     }
 
     long total(Counter counter) {
-        return hosts.values().stream().mapToLong(host -> host.total(counter)).sum();
+        return hosts.stream().mapToLong(host -> host.total(counter)).sum();
     }
 }
