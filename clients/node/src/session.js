@@ -82,7 +82,7 @@ class Session {
       throw new Refused("this broker is not RotaMQ: it does not offer explicit settlement");
     }
     if (connack.properties["rotamq-lease"] !== "1") {
-      throw new Lost("this broker offers no leases: it, or a node of its cluster, is older than RotaMQ 2.0");
+      throw new Refused("this broker offers no leases: upgrade it, and every node of its cluster, to RotaMQ 2.0");
     }
     const found = await this.#lookUp(group);
     if (!found.properties.group) throw this.#refusal(found);

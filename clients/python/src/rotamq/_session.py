@@ -59,7 +59,7 @@ class Session:
         if connack.properties.get("rotamq-settle-groups") != "all":
             raise Refused("this broker is not RotaMQ: it does not offer explicit settlement")
         if connack.properties.get("rotamq-lease") != "1":
-            raise Lost("this broker offers no leases: it, or a node of its cluster, is older than RotaMQ 2.0")
+            raise Refused("this broker offers no leases: upgrade it, and every node of its cluster, to RotaMQ 2.0")
         found = await self._look_up(settings.group)
         if "group" not in found.properties:
             raise self._refusal(found)

@@ -180,8 +180,8 @@ class _Worker:
                 reported.add(cause)
                 log.warning("%s; trying again", cause)
             failures = 0 if session.joined and self._loop.time() - started > _RECONNECT_SECONDS else failures + 1
-            longest = _REFUSED_RECONNECT_SECONDS if isinstance(end, Refused) else _RECONNECT_SECONDS
-            await self._back_off(failures, longest)
+            may_wait = isinstance(end, Refused) and not self._settlements.lease.is_valid()
+            await self._back_off(failures, _REFUSED_RECONNECT_SECONDS if may_wait else _RECONNECT_SECONDS)
 
     async def _back_off(self, failures: int, max_seconds: float) -> None:
         """All brokers are tried before each wait, which is randomised to spread a pool's reconnects."""

@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -117,6 +118,17 @@ final class Dispatcher {
             }
         }
         startJobs();
+    }
+
+    /**
+     * Abandons running deliveries whose keys may go to other workers. Waiting for a request would
+     * protect nothing then, and its endpoint may notice that the connection has closed.
+     */
+    void cancel(Collection<ReceivedJob> deliveries) {
+        abandon(deliveries);
+        if (!handler.canStopJobs()) {
+            deliveries.stream().map(each -> each.run).filter(Objects::nonNull).forEach(Run::stop);
+        }
     }
 
     private void release(ReceivedJob abandoned, @Nullable Outcome outcome) {

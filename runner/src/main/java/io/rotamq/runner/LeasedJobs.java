@@ -71,7 +71,10 @@ final class LeasedJobs implements ReceivedJob.Owner, Lease.Holder {
         if (accepted.leases()) {
             lease.claimNothing(link);
         } else if (durable && first) {
-            status.log("the broker offers no leases before 2.0, so jobs end with their connection");
+            status.log(
+                    "this broker offers no leases: upgrade it, and every node of its cluster, to"
+                        + " RotaMQ 2.0; until the runner then reconnects, its jobs end with their"
+                        + " connection");
         }
         return false;
     }
@@ -170,12 +173,12 @@ final class LeasedJobs implements ReceivedJob.Owner, Lease.Holder {
     }
 
     private void stopRunning(String cause) {
-        List<ReceivedJob> running =
-                jobs().filter(each -> each.run != null && !each.released).toList();
-        if (!running.isEmpty()) {
-            status.log(cause + "; jobs told to stop: " + running.size());
-            dispatcher.abandon(running);
+        List<ReceivedJob> running = jobs().filter(each -> each.run != null).toList();
+        long wanted = running.stream().filter(each -> !each.released).count();
+        if (wanted > 0) {
+            status.log(cause + "; jobs told to stop: " + wanted);
         }
+        dispatcher.cancel(running);
     }
 
     @Override
@@ -248,7 +251,7 @@ final class LeasedJobs implements ReceivedJob.Owner, Lease.Holder {
             return;
         }
         if (outcome instanceof Outcome.Done) {
-            // Such as a request, which cannot be stopped. The broker may still spare it a repeat.
+            // Such as a request that has run on. The broker may still spare it a repeat.
             ended(job, outcome);
         } else {
             report(job, Result.RETURN);

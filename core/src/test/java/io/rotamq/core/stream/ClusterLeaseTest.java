@@ -1,7 +1,11 @@
 package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rotamq.core.job.ConnectionLease;
+import io.rotamq.core.registry.NodeRecord;
+import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionType;
 import org.junit.jupiter.api.Test;
@@ -79,6 +83,27 @@ class ClusterLeaseTest extends LeaseContract<StreamCluster> {
         worker.end("k:0", "return");
         pass(2_000);
         assertThat(world.status().count(SubscriptionCounter.TIMED_OUT)).isOne();
+    }
+
+    private void registerPeer(int featureLevel) {
+        NodeRecord record = new NodeRecord(1, "old:1", 2, "test", "", featureLevel);
+        world.instances
+                .get("n1")
+                .registry
+                .put(new RegistryKey.OfNode("old").text(), record.toString());
+        world.settle();
+    }
+
+    @Test
+    void besideANodeWithoutLeasesTheOptionIsRefusedAndNoWorkerGetsOne() {
+        declare(SubscriptionType.KEY_SHARED);
+        registerPeer(ConnectionLease.FEATURE_LEVEL - 1);
+        assertThatThrownBy(() -> setLease(60_000))
+                .hasMessageContaining("lease needs a newer RotaMQ on every node; upgrade old");
+        assertThat(worker("a", 1).answer).isEmpty();
+
+        registerPeer(ConnectionLease.FEATURE_LEVEL);
+        assertThat(worker("b", 1).answer).contains("lease 15000");
     }
 
     @Test

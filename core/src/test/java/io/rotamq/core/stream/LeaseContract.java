@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What becomes of the jobs of a worker that has a lease, of 15 seconds, on any broker. */
@@ -39,6 +40,19 @@ abstract class LeaseContract<W extends StreamWorld> {
                 type,
                 1,
                 type == SubscriptionType.KEY_SHARED ? options(0) : StreamWorld.policy(0, 3));
+    }
+
+    void setLease(long millis) {
+        world.change(
+                catalog -> {
+                    StreamDefinition stream = catalog.get(StreamWorld.STREAM);
+                    return catalog.with(
+                            stream.with(
+                                    stream.subscriptions()
+                                            .getFirst()
+                                            .withOptions(
+                                                    options(0).with(GroupOption.LEASE, millis))));
+                });
     }
 
     LeaseClient worker(String id, int slots) {
@@ -328,16 +342,7 @@ abstract class LeaseContract<W extends StreamWorld> {
         declare(SubscriptionType.KEY_SHARED);
         LeaseClient worker = busyWorker();
         LeaseClient other = worker("b", 1);
-        world.change(
-                catalog -> {
-                    StreamDefinition stream = catalog.get(StreamWorld.STREAM);
-                    return catalog.with(
-                            stream.with(
-                                    stream.subscriptions()
-                                            .getFirst()
-                                            .withOptions(
-                                                    options(0).with(GroupOption.LEASE, 2_000L))));
-                });
+        setLease(2_000);
         pass(1_000);
         assertThat(worker.answer).contains("lease 2000");
         worker.cut();
@@ -345,6 +350,41 @@ abstract class LeaseContract<W extends StreamWorld> {
         assertThat(other.seen).isEmpty();
         pass(4_000);
         assertThat(other.seen).hasSize(1);
+    }
+
+    /** Its network is frozen, so it runs its job for 12 seconds after its last heartbeat. */
+    @ParameterizedTest
+    @CsvSource({"2000, false", "2000, true", "0, false", "0, true"})
+    void aShorterLeaseDoesNotApplyToAWorkerThatHasNotHeardOfIt(long lease, boolean crash) {
+        declare(SubscriptionType.KEY_SHARED);
+        LeaseClient worker = busyWorker();
+        StreamClient frozen = Objects.requireNonNull(worker.connection);
+        worker.connection = null;
+        setLease(lease);
+        pass(3_000);
+        if (crash) {
+            world.crash();
+        } else {
+            frozen.kill();
+        }
+        LeaseClient other = worker("b", 1);
+        pass(9_000);
+        assertThat(other.seen).isEmpty();
+        pass(8_000);
+        assertThat(other.payloads()).containsExactly("k:0");
+    }
+
+    @Test
+    void aShorterLeaseIsStoredOnceTheLongerOneHasPassed() {
+        declare(SubscriptionType.KEY_SHARED);
+        LeaseClient worker = busyWorker();
+        setLease(2_000);
+        pass(16_000);
+        worker.connection = null;
+        world.crash();
+        LeaseClient other = worker("b", 1);
+        pass(3_000);
+        assertThat(other.payloads()).containsExactly("k:0");
     }
 
     @Test

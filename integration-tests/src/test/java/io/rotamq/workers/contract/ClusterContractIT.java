@@ -3,21 +3,23 @@ package io.rotamq.workers.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.server.cli.Cli;
-import io.rotamq.testkit.ClusterNode;
 import io.rotamq.testkit.process.Commands;
 import io.rotamq.workers.trial.TrialBrokers;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The runner and the packages while the nodes of their cluster drain, restart or stand still. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClusterContractIT {
     private static final List<String> NODES = List.of("n0", "n1", "n2");
 
@@ -42,14 +44,9 @@ class ClusterContractIT {
         pools.start(cluster.node("n0").admin(), directory, ports, options);
     }
 
-    /** On the same ports, which the workers and the groups know. */
     private static void restart(String name) {
-        ClusterNode node = cluster.node(name);
-        String[] ports = {
-            "mqtt.port=" + node.port(), "admin.port=" + URI.create(node.admin().url()).getPort()
-        };
-        node.stop();
-        node.start(ports);
+        cluster.node(name).stop();
+        cluster.node(name).start();
         cluster.awaitSettled();
     }
 
@@ -161,9 +158,11 @@ class ClusterContractIT {
                 });
     }
 
+    /** Last, since the node loses its registration meanwhile. */
     @Test
+    @Order(Integer.MAX_VALUE)
     void aJobIsStoppedFirstWhenItsWorkersNodeStandsStill() throws IOException {
-        startPools(List.of("n2"), "--lease=6s", "--affinity=none");
+        startPools(List.of("n2"), "--affinity=none");
         begin("hold");
         pools.each((group, _) -> group.startPeer("broker=127.0.0.1:" + cluster.node("n0").port()));
 

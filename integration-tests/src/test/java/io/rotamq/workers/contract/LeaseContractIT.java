@@ -18,13 +18,14 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whose a job is when the network or a worker fails, at a broker that stays up. */
+/**
+ * Whose a job is when the network or a worker fails, at a broker that stays up. The tests that wait
+ * for a lease to end keep its default, since a shorter one leaves a busy machine too little time to
+ * stop a handler.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 @ExtendWith(FewAtOnce.class)
 class LeaseContractIT {
-    /** For the tests that wait for its end. A busy machine can still renew it. */
-    private static final String SHORT_LEASE = "--lease=5s";
-
     private static final String LONG_LEASE = "--lease=2m";
 
     @TempDir private static Path directory;
@@ -95,6 +96,7 @@ class LeaseContractIT {
         worker.process.signal("TERM");
         worker.awaitLog("stopping");
         network.refuse(false);
+        worker.awaitJoins(2);
         worker.release("hold");
 
         worker.assertExits(0, "1 done");
@@ -104,7 +106,7 @@ class LeaseContractIT {
     @ParameterizedTest
     @EnumSource
     void aJobIsStoppedFirstIfOnlyTheBrokerSeesTheConnectionEnd(WorkerKind kind) throws IOException {
-        create(SHORT_LEASE, "--affinity=none");
+        create("--affinity=none");
         ContractWorker worker = holdBesideAnIdleWorker(kind);
 
         network.cutServerSides();
@@ -116,7 +118,7 @@ class LeaseContractIT {
     @EnumSource(names = {"RUNNER", "PYTHON", "NODE"})
     void aJobIsStoppedFirstIfItsAckTimeoutPassesOnAFrozenNetwork(WorkerKind kind)
             throws IOException {
-        create("--lease=8s", "--affinity=none", "--ack-timeout=4s", "--retry-delay=0");
+        create("--affinity=none", "--ack-timeout=8s", "--retry-delay=0");
         ContractWorker worker = holdBesideAnIdleWorker(kind);
 
         network.hold(true);
@@ -127,7 +129,7 @@ class LeaseContractIT {
     @ParameterizedTest
     @EnumSource(names = {"RUNNER", "PYTHON", "NODE"})
     void theJobsOfAKilledWorkerRunSideBySideAfterItsLease(WorkerKind kind) throws IOException {
-        create(SHORT_LEASE, "--affinity=none");
+        create("--affinity=none");
         IntStream.range(0, 8).forEach(i -> group.publish("k" + i, "hold-" + i));
         ContractWorker killed = group.start(kind, "concurrency=8");
         killed.await(eight("start hold-%d 1"));
@@ -177,17 +179,42 @@ class LeaseContractIT {
         assertThat(worker.events()).doesNotContain("end hold", "cancelled hold");
     }
 
+    /** A broker of 1.2 ignores the request for a lease, as this one does under another name. */
+    @ParameterizedTest
+    @EnumSource(names = {"RUNNER", "PYTHON", "NODE"})
+    void atABrokerWithoutLeasesTheRunnerWorksAndThePackagesEnd(WorkerKind kind) throws IOException {
+        create("--retry-delay=50ms");
+        group.publish("a", "fail");
+        boolean works = kind == WorkerKind.RUNNER;
+        try (WorkerProxy older =
+                new WorkerProxy(
+                        broker.port(),
+                        request -> request.replace("rotamq-lease", "rotamq-other"),
+                        answer -> answer)) {
+            ContractWorker worker = group.start(kind, older.option(), "until-empty=true");
+
+            worker.assertExits(
+                    works ? 0 : 1,
+                    "this broker offers no leases: upgrade it, and every node of its cluster");
+            assertThat(worker.events())
+                    .isEqualTo(
+                            works
+                                    ? List.of("start fail 1", "start fail 2", "end fail")
+                                    : List.of());
+        }
+    }
+
     /** Together they block for longer than the lease and the keep alive allow. */
     @ParameterizedTest
     @EnumSource(names = {"PYTHON_ASYNC", "NODE"})
     void theEventLoopGetsATurnBetweenJobsThatBlockIt(WorkerKind kind) throws IOException {
-        create(SHORT_LEASE, "--affinity=none", "--max-attempts=1");
-        IntStream.range(0, 8).forEach(i -> group.publish("k" + i, "block-700-" + i));
+        create("--lease=10s", "--affinity=none", "--max-attempts=1");
+        IntStream.range(0, 8).forEach(i -> group.publish("k" + i, "block-1400-" + i));
 
-        ContractWorker worker = group.start(kind, "concurrency=8", "keep-alive=3");
+        ContractWorker worker = group.start(kind, "concurrency=8", "keep-alive=6");
 
         group.awaitEmpty();
-        assertThat(worker.events()).hasSize(16).contains(eight("end block-700-%d"));
+        assertThat(worker.events()).hasSize(16).contains(eight("end block-1400-%d"));
         assertThat(group.json("groups", "dead-letters", group.name).required("items")).isEmpty();
     }
 }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -141,9 +142,18 @@ class NodePackageIT {
     }
 
     @Test
+    void theDeadlineOfItsLeaseFollowsAClockThatTheTestMoves() throws IOException {
+        create();
+        Path script = WorkerPackages.installNode(directory).resolve("test/lease.js");
+
+        assertThat(node("--test-reporter=tap", script).awaitExit()).contains("# pass 3");
+    }
+
+    @Test
+    @Tag("full") // the broker has one second to answer, which a busy machine can exceed
     void aJobThatBlocksTheEventLoopForLongerThanItsLeaseGoesOn() throws IOException {
-        create("--lease=5s");
-        group.publish("a", "stall-6000");
+        create("--lease=10s");
+        group.publish("a", "stall-11000");
 
         ContractWorker worker = group.start(WorkerKind.NODE, "until-empty=true");
 

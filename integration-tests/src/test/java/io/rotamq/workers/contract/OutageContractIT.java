@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -84,8 +85,31 @@ class OutageContractIT {
     }
 
     @Test
+    @Tag("full")
+    void aJobOfAMinuteOutlastsARestartUnderTheDefaultLease() throws IOException {
+        startBroker();
+        pools.start(broker.admin(), directory, List.of(port));
+        pools.each((group, _) -> group.publish("a", "sleep-60000", "done"));
+        pools.each((_, worker) -> worker.await("start sleep-60000 1"));
+
+        assertThat(broker.stop()).isZero();
+        startBroker();
+
+        pools.each(
+                (group, worker) -> {
+                    group.awaitEmpty();
+                    assertThat(worker.events())
+                            .containsExactly(
+                                    "start sleep-60000 1",
+                                    "end sleep-60000",
+                                    "start done 1",
+                                    "end done");
+                });
+    }
+
+    @Test
     void jobsAreStoppedWhenTheBrokerStandsStillForTheLease() throws IOException {
-        startHolding(List.of(port), "--lease=5s");
+        startHolding(List.of(port), "--lease=10s");
 
         broker.signal("STOP");
         pools.each(

@@ -125,13 +125,13 @@ class WorkerContractIT {
     @ParameterizedTest
     @EnumSource
     void runsKeysSideBySideAndEachInOrderAndExtendsALongJob(WorkerKind kind) throws IOException {
-        create("--affinity=none", "--ack-timeout=6s");
+        create("--affinity=none", "--ack-timeout=10s");
         ContractWorker worker = group.start(kind, "concurrency=3");
         worker.awaitLog("working on");
         group.publish("a", "hold-a", "done-a");
         group.publish("b", "done-b1", "done-b2");
         worker.await("start hold-a 1", "end done-b2");
-        Await.elapsed(Duration.ofSeconds(7));
+        Await.elapsed(Duration.ofSeconds(11));
 
         worker.release("hold-a");
 
@@ -170,7 +170,7 @@ class WorkerContractIT {
         create("--max-attempts=1");
         group.publish("a", "hold");
 
-        group.start(kind, "timeout=2").await("cancelled hold");
+        group.start(kind, "timeout=4").await("cancelled hold");
 
         group.awaitDeadLetter("it ran for longer than");
     }
@@ -223,7 +223,7 @@ class WorkerContractIT {
         create();
         group.publish("a", "done");
         try (LateSubackProxy proxy = new LateSubackProxy(broker.port())) {
-            ContractWorker worker = group.start(kind, "broker=127.0.0.1:" + proxy.port());
+            ContractWorker worker = group.start(kind, proxy.option());
             TestCluster.eventually().until(proxy::holdsSuback);
 
             worker.process.signal("TERM");
@@ -398,7 +398,7 @@ class WorkerContractIT {
     @EnumSource
     void anUnusualJobRunsLikeAnyOtherAndHoldsUpNoOtherKey(WorkerKind kind) throws IOException {
         // A worker that stalled over one job would miss the deadline of the one that it runs.
-        create("--max-attempts=1", "--affinity=none", "--ack-timeout=10s");
+        create("--max-attempts=1", "--affinity=none", "--ack-timeout=10s", "--lease=2m");
         group.publish("a", "hold");
         ContractWorker worker = group.start(kind, "concurrency=3");
         worker.await("start hold 1");

@@ -4,6 +4,7 @@ import static io.rotamq.workers.runner.RunningWork.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.cluster.TcpRelay;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.workers.trial.TrialBrokers;
@@ -99,6 +100,30 @@ class EndpointConnectionIT {
             }
             awaitNoLag();
             work.requestStop().awaitLog("2 done, 0 retried");
+        }
+    }
+
+    @Test
+    void aRequestsConnectionIsClosedWhenTheLeaseRunsOut() throws IOException {
+        publish("job$");
+        try (ServerSocket server = new ServerSocket(0, 2, InetAddress.getLoopbackAddress());
+                TcpRelay network = TcpRelay.to(brokers.broker().port());
+                var work =
+                        new RunningWork(
+                                network.port(),
+                                filter,
+                                "--http=http://127.0.0.1:" + server.getLocalPort())) {
+            server.setSoTimeout(90_000);
+            try (Socket socket = server.accept();
+                    Scanner request = new Scanner(socket.getInputStream(), UTF_8)) {
+                socket.setSoTimeout(90_000);
+                assertThat(request.useDelimiter("\\$").next()).endsWith("job");
+
+                network.refuse(true);
+
+                assertThat(socket.getInputStream().read()).isEqualTo(-1);
+                assertThat(work.log()).contains("the lease has run out; jobs told to stop: 1");
+            }
         }
     }
 

@@ -43,6 +43,13 @@ public final class TrialBrokers extends TestCluster {
         brokers.settings.add("cluster.replication.slots=3");
         brokers.settings.add("cluster.etcd.lease-ttl=10s"); // outlasts a busy machine
         try {
+            // They restart on these, which no other process may take meanwhile.
+            for (String name : List.of("n0", "n1", LAST)) {
+                int port = name.equals(LAST) ? brokers.lastPort : FreePort.take();
+                brokers.node(name)
+                        .settings
+                        .addAll(List.of("mqtt.port=" + port, "admin.port=" + FreePort.take()));
+            }
             brokers.node("n0").start();
             brokers.node("n1").start();
             brokers.restore();
@@ -159,7 +166,7 @@ public final class TrialBrokers extends TestCluster {
     /** Starts the last node if it is down, and waits until every slot has all its replicas. */
     void restore() {
         if (isCluster() && !node(LAST).isRunning()) {
-            node(LAST).inOwnProcess().start("mqtt.port=" + lastPort);
+            node(LAST).inOwnProcess().start();
             awaitSettled();
         }
     }

@@ -54,7 +54,7 @@ final class WorkerSteps {
                                     "worker-leases",
                                     "Use the package for Python or Node.js",
                                     "Upgrade all nodes of the broker first. Until then, a new"
-                                            + " package takes no jobs")
+                                            + " package ends with an error")
                             .onlyIf(Installation::hasDurableGroups),
                     step(
                             "worker-addresses",
