@@ -46,6 +46,9 @@ abstract class FaultyBroker {
     /** Begins a fault that is repaired after so long. */
     abstract void fail(long millis);
 
+    /** Sets the wall clock as far ahead as it has ever been, since stored retries wait for that. */
+    void advanceWallClock() {}
+
     /** Lets time pass for the nodes, the workers and the faults. */
     final void advance() {
         tick(1 + random.nextInt(LONGEST_TICK));

@@ -13,6 +13,7 @@ final class FaultyNode extends FaultyBroker {
     private boolean paused;
     private boolean diskStalls;
     private boolean failing;
+    private long furthestAhead;
 
     FaultyNode(StreamWorld world, Random random, Agenda agenda) {
         super(random, agenda);
@@ -93,10 +94,16 @@ final class FaultyNode extends FaultyBroker {
             default -> {
                 agenda.note("the wall clock jumps");
                 world.wallError = random.nextInt(-3_600_000, 3_600_000);
+                furthestAhead = Math.max(furthestAhead, world.wallError);
                 agenda.after(millis, () -> world.wallError = 0);
             }
         }
         agenda.after(millis + 2 * LONGEST_TICK, () -> failing = false);
+    }
+
+    @Override
+    void advanceWallClock() {
+        world.wallError = furthestAhead;
     }
 
     /** Half of the time it ends in a crash. */

@@ -146,6 +146,7 @@ class LeaseSimulationTest {
         }
 
         private void verify() {
+            broker.advanceWallClock();
             passUntil("the leases are not renewed", this::areAllRenewing);
             Set<String> stored = new HashSet<>();
             passUntil(

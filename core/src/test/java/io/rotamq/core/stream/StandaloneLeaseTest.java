@@ -73,6 +73,24 @@ class StandaloneLeaseTest extends LeaseContract<StreamWorld> {
     }
 
     @Test
+    void aLateResultAfterACrashDoesNotTakeTheJobFromItsNextWorker() {
+        declare(SubscriptionType.KEY_SHARED);
+        LeaseClient late = busyWorker();
+        LeaseClient next = worker("b", 1);
+        late.cut();
+        late.end("k:0", "done");
+        pass(20_000);
+        next.connection = null;
+        world.crash();
+        late.connect();
+        pass(500);
+        next.connect();
+        pass(1_000);
+        assertThat(next.runningPayloads()).containsExactly("k:0");
+        assertThat(next.stopping).isEmpty();
+    }
+
+    @Test
     void aTokenThatIsTooShortIsRefused() {
         world.connectProperties = List.of(new UserProperty("rotamq-lease", "1"));
         assertThat(world.connect("a", 1, 0).connected).isFalse();

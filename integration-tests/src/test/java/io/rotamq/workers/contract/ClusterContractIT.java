@@ -158,7 +158,7 @@ class ClusterContractIT {
                 });
     }
 
-    /** Last, since the node loses its registration meanwhile. */
+    /** Last, since the node may lose its store meanwhile, and then exits. */
     @Test
     @Order(Integer.MAX_VALUE)
     void aJobIsStoppedFirstWhenItsWorkersNodeStandsStill() throws IOException {

@@ -323,7 +323,8 @@ final class PartitionClaims {
 
     /**
      * Takes a job in flight that this dispatcher has not sent, or has taken back; null if it is not
-     * the worker's. After the lease, only {@code done} counts, and only while no other has the job.
+     * the worker's. After the lease, only {@code done} counts, and only if no other can have the
+     * job.
      *
      * @param result null if the job still runs
      */
@@ -339,8 +340,12 @@ final class PartitionClaims {
         }
         boolean known = name.attempt() <= cursor.attempts(name.offset()).deliveries();
         boolean done = result != null && result.kind() == JobResult.Kind.ACKNOWLEDGED;
-        if (known ? !done : !leases.isAwaited(worker, context.loop.now())) {
+        long now = context.loop.now();
+        if (known ? !done || leases.awaitsOthers(worker, now) : !leases.isAwaited(worker, now)) {
             return null;
+        }
+        if (name.attempt() > 1) {
+            endEarlierAttempt(name);
         }
         cursor.readThrough(name.offset());
         if (!dispatcher.takeOut(record)) {
@@ -358,6 +363,17 @@ final class PartitionClaims {
                         true);
         began(delivery, report.id(), name);
         return delivery;
+    }
+
+    /**
+     * The previous leader has sent the job again, so an earlier attempt is over, unless this one
+     * has renewed its lease.
+     */
+    private void endEarlierAttempt(JobName later) {
+        own().filter(each -> each.offset == later.offset() && each.isAdopted() && !each.everGranted)
+                .filter(each -> each.name != null && each.name.attempt() < later.attempt())
+                .findAny()
+                .ifPresent(each -> deliveries.conclude(each, each.loss()));
     }
 
     /** Only a commit shows that no other node has become the leader. */

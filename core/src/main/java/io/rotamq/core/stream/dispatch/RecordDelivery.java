@@ -45,6 +45,9 @@ final class RecordDelivery implements JobListener {
     /** Set once only the reports of its lease answer for it. */
     boolean detached;
 
+    /** Set once this dispatcher has let its worker go on with it. */
+    boolean everGranted;
+
     private @Nullable JobResult loss;
 
     /** Set if the delay that followed it is stored. */
@@ -89,6 +92,7 @@ final class RecordDelivery implements JobListener {
 
     /** Its worker is back, or was never away. */
     void granted() {
+        everGranted = true;
         loss = null;
     }
 

@@ -137,6 +137,10 @@ public final class PartitionLeases {
         return leases.values().stream().anyMatch(lease -> now < lease.awaitedUntil);
     }
 
+    public boolean awaitsOthers(long worker, long now) {
+        return leases.keySet().stream().anyMatch(each -> each != worker && isAwaited(each, now));
+    }
+
     /** Returns what to run once a cursor has been committed that is encoded from now on. */
     public Runnable saving() {
         List<LeaseId> included =
