@@ -22,7 +22,7 @@ import tools.jackson.databind.node.MissingNode;
         description = {
             "Prepares a node for its restart. The node becomes unready, hands over its leadership,"
                 + " and disconnects its clients at a set pace so that they move to the other nodes."
-                + " Workers go last, and finish their jobs first.",
+                + " Workers go last. Those without a lease finish their jobs first.",
             "Waits until that is done, and fails if a restart would cost a Raft group or etcd its"
                     + " majority. Neither that nor an interruption ends the drain: the node refuses"
                     + " clients until it is restarted or the drain is cancelled."
