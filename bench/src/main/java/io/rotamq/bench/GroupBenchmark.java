@@ -88,7 +88,7 @@ public class GroupBenchmark {
                         GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
         group = new Group("g", filter, 0, settings);
         for (int i = 0; i < members; i++) {
-            Worker worker = new Worker("worker-" + i);
+            WorkerSession worker = new WorkerSession("worker-" + i);
             group.members().join(new Member(group, worker, Grant.of(1, false, false, 0, i)));
         }
         for (int i = 0; i < PUBLISHERS; i++) {

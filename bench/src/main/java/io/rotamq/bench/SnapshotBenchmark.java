@@ -42,7 +42,7 @@ public class SnapshotBenchmark {
             TopicFilter filter = Objects.requireNonNull(TopicFilter.parse("t/" + i + "/#"));
             groups[i] = new Group("g", filter, 0, GroupSettings.DEFAULTS);
             for (int j = 0; j < members; j++) {
-                Worker worker = new Worker("worker-" + i + "-" + j);
+                WorkerSession worker = new WorkerSession("worker-" + i + "-" + j);
                 groups[i]
                         .members()
                         .join(new Member(groups[i], worker, Grant.of(1, false, false, 0, i)));

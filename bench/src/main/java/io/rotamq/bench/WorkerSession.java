@@ -6,14 +6,14 @@ import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Recipient;
 
-/** A connected member of a group, with a window of 100. */
-final class Worker implements Recipient {
+/** The session of a connected worker, with a window of 100. */
+final class WorkerSession implements Recipient {
     private final String clientId;
     private final Window window = new Window();
     private final ConnectionDetails connectionDetails =
             new ConnectionDetails("192.0.2.1:40000", 100);
 
-    Worker(String clientId) {
+    WorkerSession(String clientId) {
         this.clientId = clientId;
         window.open(100);
     }
