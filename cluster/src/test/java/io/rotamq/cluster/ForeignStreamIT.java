@@ -120,7 +120,7 @@ class ForeignStreamIT {
     void endsAStreamThatCannotBeReadAndDeliversNothingOfThatBatch() throws Exception {
         WireWriter out = new WireWriter(64);
         FrameEncoder.write(Frames.numbered("before"), out);
-        out.begin(FrameType.OVER).finish();
+        out.begin(FrameType.KEY_RELEASED).finish();
         RawStream stream = new RawStream().greet().send(out.take());
         assertThat(stream.end().getDescription()).contains("malformed frame");
         assertThat(ear.frames()).isEmpty();

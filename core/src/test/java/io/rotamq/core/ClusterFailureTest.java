@@ -379,7 +379,7 @@ class ClusterFailureTest {
         ClusterClient stuck = stuck("n2", "stuck", 3);
         publish(1, 10);
         assertThat(stuck.news()).hasSize(3);
-        world.links.lose(frame -> frame instanceof Frame.Room);
+        world.links.lose(frame -> frame instanceof Frame.CreditUpdate);
         stuck.unstuck();
         world.pass(1_000);
         world.links.lose(null);

@@ -81,7 +81,7 @@ class ClusterGroupTest {
         assertThat(e.received).hasSize(500);
         assertThat(world.links.sent(Frame.Directed.class)).hasSize(1_000);
         assertThat(world.links.sent(Frame.Answer.class)).hasSize(1_000);
-        assertThat(world.links.sent(Frame.Plain.class)).isEmpty();
+        assertThat(world.links.sent(Frame.NonShared.class)).isEmpty();
         assertThat(world.registries.writes()).isEqualTo(writes);
         assertThat(publisher.answers()).hasSize(1_000).allMatch(a -> a.startsWith("PUBACK"));
         assertThat(world.box("n1").open()).isZero();
@@ -105,7 +105,7 @@ class ClusterGroupTest {
         List<String> all = new ArrayList<>();
         others.forEach(other -> all.addAll(other.received));
         assertThat(all).hasSize(300).doesNotHaveDuplicates();
-        assertThat(world.links.sent(Frame.Plain.class)).hasSize(300);
+        assertThat(world.links.sent(Frame.NonShared.class)).hasSize(300);
     }
 
     private static List<String> both(ClusterClient a, ClusterClient b) {

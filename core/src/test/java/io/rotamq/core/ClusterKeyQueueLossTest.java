@@ -51,7 +51,7 @@ class ClusterKeyQueueLossTest {
     }
 
     @Test
-    void whatSurvivingMembersHaveHoldsItsKeyAfterTheNodeWithTheLanesIsKilled() {
+    void whatSurvivingMembersHaveHoldsItsKeyAfterTheNodeWithTheKeyQueuesIsKilled() {
         List<String> before = new ArrayList<>();
         followers.forEach(node -> before.addAll(held("at-" + node)));
         loseForGood(keeper);
@@ -75,7 +75,7 @@ class ClusterKeyQueueLossTest {
     @Test
     void aNodeThatIsNotToldOfTheEndOfADeliveryAsksForIt() {
         publishEachKey();
-        pool.world.links.lose(Frame.Over.class::isInstance);
+        pool.world.links.lose(Frame.KeyReleased.class::isInstance);
         pool.finish();
         long lost = pool.received.values().stream().filter(all -> all.size() == 2).count();
         assertThat(lost).as("keys that wait in vain").isPositive();
@@ -88,7 +88,7 @@ class ClusterKeyQueueLossTest {
     @Test
     void aNewOwnerWaitsForARegisteredNodeThatDoesNotReportItsKeys() {
         everyKeyGoesOn(1);
-        pool.world.links.lose(Frame.LanesHeld.class::isInstance);
+        pool.world.links.lose(Frame.KeyLockReport.class::isInstance);
         loseForGood(keeper);
         publishEachKey();
         pool.pass(30_000);

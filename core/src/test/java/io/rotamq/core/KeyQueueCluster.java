@@ -211,7 +211,7 @@ final class KeyQueueCluster {
         return pending.getFirst();
     }
 
-    /** The node that keeps the lanes, by the memory of all. */
+    /** The node that keeps the key queues, by the memory of all. */
     String keeper() {
         List<String> keepers = new ArrayList<>();
         for (ClusterWorld.Box box : world.boxes()) {

@@ -108,7 +108,7 @@ final class Quiescence {
         return waiting;
     }
 
-    /** At any moment: no lane of a key is longer than it may be. */
+    /** At any moment: no key queue of a key is longer than it may be. */
     void checkBounds() {
         node().forEachGroup(
                         group -> {
@@ -122,7 +122,7 @@ final class Quiescence {
                                     !bounded
                                             || !regime.isKeyShared()
                                             || waiting.longestLine()
-                                                    <= limits.maximumLaneMessages()
+                                                    <= limits.maximumKeyQueueMessages()
                                                             + excess(limits)
                                                             + 2,
                                     "%s in a lane of %s",

@@ -38,7 +38,8 @@ class RecoveredKeyOrderTest {
 
         // Only the second arrives, and is refused for lack of the first.
         AtomicInteger sent = new AtomicInteger();
-        world.links.lose(frame -> frame instanceof Frame.Lane && sent.incrementAndGet() != 2);
+        world.links.lose(
+                frame -> frame instanceof Frame.KeyQueueMessage && sent.incrementAndGet() != 2);
         List.of("0", "1", "2").forEach(text -> publisher.publish("t", 2, text));
         world.pass(300);
         assertThat(sent).hasValue(3);

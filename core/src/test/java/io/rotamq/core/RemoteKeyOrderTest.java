@@ -47,7 +47,7 @@ class RemoteKeyOrderTest {
         }
         assertThat(worker.unacknowledged()).hasSize(1);
 
-        world.links.lose(Frame.Lane.class::isInstance);
+        world.links.lose(Frame.KeyQueueMessage.class::isInstance);
         worker.drop();
         world.pass(200);
         lose(OTHER, OWNER);
@@ -111,11 +111,14 @@ class RemoteKeyOrderTest {
 
         world.box(OWNER).storing = !handOver.equals("uncommitted");
         world.links.lose(
-                frame -> handOver.equals("unreported") && frame instanceof Frame.LanesHeld);
+                frame -> handOver.equals("unreported") && frame instanceof Frame.KeyLockReport);
         String next = nextOwner();
         world.start(next);
         world.pass(3_000);
-        world.links.lose(frame -> frame instanceof Frame.Lane || frame instanceof Frame.LanesHeld);
+        world.links.lose(
+                frame ->
+                        frame instanceof Frame.KeyQueueMessage
+                                || frame instanceof Frame.KeyLockReport);
         worker.drop();
         world.pass(200);
         lose(OWNER, next);

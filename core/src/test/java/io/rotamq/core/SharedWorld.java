@@ -54,13 +54,19 @@ final class SharedWorld {
     }
 
     static GroupSettings settings(
-            StrategyName strategy, OfflineMembers offline, Overflow overflow, int lane) {
+            StrategyName strategy, OfflineMembers offline, Overflow overflow, int keyQueue) {
         return new GroupSettings(
                 "test",
                 new Choice(strategy, InitialPick.HASH_CLIENTID, RoutingKey.BY_TOPIC),
                 offline,
                 new BacklogLimits(
-                        overflow, 1_000, 1 << 20, lane, 500, 30_000, Set.of(BacklogLimit.values())),
+                        overflow,
+                        1_000,
+                        1 << 20,
+                        keyQueue,
+                        500,
+                        30_000,
+                        Set.of(BacklogLimit.values())),
                 3,
                 GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
     }

@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.durable.SnapshotItems;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -222,7 +222,7 @@ class ModulesTest {
                                                 "org.slf4j..",
                                                 "io.netty..")
                                         .or(resideInAnyPackage(ITS_LIBRARIES))
-                                        .or(belongTo(type(Luggage.class)))))
+                                        .or(belongTo(type(SnapshotItems.class)))))
                 .because(
                         "frames and entries are the core's, and only a snapshot's items are needed"
                                 + " besides")

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Overflow for one routing key: what happens when a lane reaches its bound. */
+/** Overflow for one routing key: what happens when a key queue reaches its bound. */
 class KeyOverflowIT {
     private final String root = Fresh.topic();
     private final String hot = root + "/hot";
@@ -55,11 +55,11 @@ class KeyOverflowIT {
 
     @Test
     @DisplayName("reject_new: a full lane refuses its own key alone")
-    void aFullLaneRefusesItsOwnKeyAlone() {
+    void aFullKeyQueueRefusesItsOwnKeyAlone() {
         try (TestBroker broker = broker("reject_new");
                 RawClient publisher = broker.v5()) {
             RawClient member = member(broker);
-            // What is under way to the lane when it is full is still taken.
+            // What is under way to the key queue when it is full is still taken.
             int taken = 11;
             Payloads.publish(publisher, hot, range("p", 1, taken), 1);
             while (publisher.publish(hot, "p:" + (taken + 1), 1).code() == 0) {
@@ -81,7 +81,7 @@ class KeyOverflowIT {
 
     @Test
     @DisplayName("drop_oldest: the oldest that waits in the lane makes room, what is held stays")
-    void theOldestOfAFullLaneMakesRoom() {
+    void theOldestOfAFullKeyQueueMakesRoom() {
         try (TestBroker broker = broker("drop_oldest");
                 RawClient publisher = broker.v5()) {
             RawClient member = member(broker);

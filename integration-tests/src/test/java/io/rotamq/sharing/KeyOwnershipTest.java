@@ -192,7 +192,7 @@ class KeyOwnershipTest {
 
     @Test
     @Tag("C132")
-    void whatExpiresInALaneDoesNotStopIt() {
+    void whatExpiresInAKeyQueueDoesNotStopIt() {
         RawClient member = member();
         publish("k", range("m", 0, 0));
         Received zero = member.delivery();

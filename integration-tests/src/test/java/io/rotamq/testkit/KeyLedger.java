@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 public final class KeyLedger {
     private static final int FAULTS_SHOWN = 20;
 
-    private static final class Lane {
+    private static final class KeyHistory {
         int done;
         @Nullable String doneBy;
         @Nullable String holder;
     }
 
-    private final Map<String, Lane> lanes = new HashMap<>();
+    private final Map<String, KeyHistory> lanes = new HashMap<>();
     private final Set<String> broken = new HashSet<>();
     private final List<String> faults = new ArrayList<>();
     private int repeated;
@@ -45,40 +45,42 @@ public final class KeyLedger {
         return Integer.parseInt(text.substring(text.lastIndexOf(' ') + 1));
     }
 
-    private Lane lane(String key) {
-        return lanes.computeIfAbsent(key, k -> new Lane());
+    private KeyHistory history(String key) {
+        return lanes.computeIfAbsent(key, k -> new KeyHistory());
     }
 
     /** A member was handed this. */
     public synchronized void received(String member, Received delivery) {
         String key = keyOf(delivery);
         int number = numberOf(delivery);
-        Lane lane = lane(key);
-        if (lane.holder != null) {
-            fault("%s gets %s while %s holds the key".formatted(member, delivery, lane.holder));
+        KeyHistory history = history(key);
+        if (history.holder != null) {
+            fault("%s gets %s while %s holds the key".formatted(member, delivery, history.holder));
         }
-        if (number == lane.done && lane.doneBy != null && broken.contains(lane.doneBy)) {
+        if (number == history.done && history.doneBy != null && broken.contains(history.doneBy)) {
             repeated++;
-        } else if (number != lane.done + 1) {
-            fault("%s gets %s after number %d was finished".formatted(member, delivery, lane.done));
+        } else if (number != history.done + 1) {
+            fault(
+                    "%s gets %s after number %d was finished"
+                            .formatted(member, delivery, history.done));
         }
-        lane.holder = member;
+        history.holder = member;
     }
 
     /** A member is about to acknowledge this. */
     public synchronized void done(String member, Received delivery) {
-        Lane lane = lane(keyOf(delivery));
-        lane.done = numberOf(delivery);
-        lane.doneBy = member;
-        lane.holder = null;
+        KeyHistory history = history(keyOf(delivery));
+        history.done = numberOf(delivery);
+        history.doneBy = member;
+        history.holder = null;
     }
 
     /** The connection of a member is about to break: others may get what it holds. */
     public synchronized void breaks(String member) {
         broken.add(member);
-        for (Lane lane : lanes.values()) {
-            if (member.equals(lane.holder)) {
-                lane.holder = null;
+        for (KeyHistory history : lanes.values()) {
+            if (member.equals(history.holder)) {
+                history.holder = null;
             }
         }
     }
@@ -89,12 +91,12 @@ public final class KeyLedger {
 
     /** The number of the message of this key that was finished last; 0 for none. */
     public synchronized int done(String key) {
-        return lane(key).done;
+        return history(key).done;
     }
 
     /** Who finished the last message of this key; null for nobody yet. */
     public synchronized @Nullable String doneBy(String key) {
-        return lane(key).doneBy;
+        return history(key).doneBy;
     }
 
     /** Messages that came again though they were finished, as they may. */

@@ -28,7 +28,7 @@ public final class MergedList<T> {
 
     private final Source<T> source;
     private final String fingerprint;
-    private final List<Lane> lanes = new ArrayList<>();
+    private final List<Input> lanes = new ArrayList<>();
 
     /** The partitions of a list. */
     public interface Source<T> {
@@ -70,7 +70,7 @@ public final class MergedList<T> {
             List<Integer> failed,
             @Nullable StreamException problem) {}
 
-    private final class Lane {
+    private final class Input {
         final int partition = lanes.size();
         final Deque<T> items = new ArrayDeque<>();
         long next = END;
@@ -101,7 +101,7 @@ public final class MergedList<T> {
             throw foreignCursor();
         }
         for (int i = 1; i <= partitions.size(); i++) {
-            Lane lane = new Lane();
+            Input lane = new Input();
             lane.failed = positions != null && positions[i].equals(FAILED);
             lane.next = positions == null ? source.start() : offset(positions[i]);
             lanes.add(lane);
@@ -130,14 +130,14 @@ public final class MergedList<T> {
         long bytes = 0;
         fetch(limit);
         while (items.size() < limit && bytes < MAX_PAGE_BYTES) {
-            if (lanes.stream().anyMatch(Lane::needsFetch)) {
+            if (lanes.stream().anyMatch(Input::needsFetch)) {
                 if (System.nanoTime() - deadline > 0) {
                     break;
                 }
                 fetch(limit - items.size());
                 continue;
             }
-            Lane first =
+            Input first =
                     lanes.stream()
                             .filter(lane -> !lane.items.isEmpty())
                             .min(
@@ -159,7 +159,7 @@ public final class MergedList<T> {
 
     /** Asks all partitions that have run empty at once, for twice their fair share. */
     private void fetch(int wanted) {
-        List<Lane> empty = lanes.stream().filter(Lane::needsFetch).toList();
+        List<Input> empty = lanes.stream().filter(Input::needsFetch).toList();
         int limit = Math.min(wanted, Math.max(MIN_FETCHED, 2 * wanted / Math.max(1, empty.size())));
         List<BlockingCall<Part<T>>> pending =
                 empty.stream()
@@ -174,7 +174,7 @@ public final class MergedList<T> {
                                                                 then)))
                         .toList();
         for (int i = 0; i < empty.size(); i++) {
-            Lane lane = empty.get(i);
+            Input lane = empty.get(i);
             try {
                 Part<T> part = pending.get(i).await();
                 lane.items.addAll(part.items());
@@ -191,7 +191,7 @@ public final class MergedList<T> {
         return lanes.stream().allMatch(lane -> lane.items.isEmpty() && lane.next < 0)
                 ? null
                 : lanes.stream()
-                        .map(Lane::position)
+                        .map(Input::position)
                         .collect(Collectors.joining(".", fingerprint + ".", ""));
     }
 }

@@ -4,7 +4,7 @@ import io.rotamq.core.Node;
 import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.core.admin.Outcome;
 import io.rotamq.core.admin.ShardAdmin;
-import io.rotamq.core.choice.Enrollment;
+import io.rotamq.core.choice.JoinTerms;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.port.Clock;
@@ -176,7 +176,7 @@ public record LocalNode(Node node, Clock clock, IntFunction<ScheduledExecutorSer
                                                 0,
                                                 KeyFilter.ALL_KEYS,
                                                 false,
-                                                Enrollment.NONE)
+                                                JoinTerms.NONE)
                                 != SubscribeResult.NO_MEMORY;
             }
         }

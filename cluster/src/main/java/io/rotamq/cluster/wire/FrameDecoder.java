@@ -1,27 +1,27 @@
 package io.rotamq.cluster.wire;
 
-import io.rotamq.core.durable.Luggage;
-import io.rotamq.core.link.Carried;
+import io.rotamq.core.durable.SnapshotItems;
+import io.rotamq.core.link.ForwardedMessage;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Frame.Answer;
+import io.rotamq.core.link.Frame.CreditUpdate;
 import io.rotamq.core.link.Frame.Directed;
 import io.rotamq.core.link.Frame.Flush;
 import io.rotamq.core.link.Frame.Flushed;
 import io.rotamq.core.link.Frame.Handover;
-import io.rotamq.core.link.Frame.Lane;
-import io.rotamq.core.link.Frame.LanesHeld;
-import io.rotamq.core.link.Frame.LanesWanted;
+import io.rotamq.core.link.Frame.KeyLockQuery;
+import io.rotamq.core.link.Frame.KeyLockReport;
+import io.rotamq.core.link.Frame.KeyQueueMessage;
+import io.rotamq.core.link.Frame.KeyReleased;
 import io.rotamq.core.link.Frame.Leaving;
 import io.rotamq.core.link.Frame.Moved;
-import io.rotamq.core.link.Frame.Over;
-import io.rotamq.core.link.Frame.Plain;
-import io.rotamq.core.link.Frame.Reminder;
+import io.rotamq.core.link.Frame.NonShared;
+import io.rotamq.core.link.Frame.RepeatedRequest;
 import io.rotamq.core.link.Frame.Retained;
 import io.rotamq.core.link.Frame.RetainedDigest;
 import io.rotamq.core.link.Frame.RetainedWanted;
-import io.rotamq.core.link.Frame.Room;
 import io.rotamq.core.link.Frame.Session;
-import io.rotamq.core.link.Frame.Take;
+import io.rotamq.core.link.Frame.SessionRequest;
 import io.rotamq.core.link.Frame.Unclaimed;
 import io.rotamq.core.link.Frame.Verdict;
 import io.rotamq.core.link.Frame.Version;
@@ -51,7 +51,7 @@ public final class FrameDecoder {
 
     private static @Nullable Frame body(int type, WireReader in) throws BadFrameException {
         return switch (type) {
-            case FrameType.PLAIN -> new Plain(in.varint(), message(in));
+            case FrameType.NON_SHARED -> new NonShared(in.varint(), message(in));
             case FrameType.DIRECTED ->
                     new Directed(
                             in.varint(),
@@ -63,22 +63,22 @@ public final class FrameDecoder {
                             in.flag(),
                             message(in));
             case FrameType.ANSWER -> new Answer(in.varint(), verdict(in), in.varint32());
-            case FrameType.OVER -> new Over(in.text(), in.u64());
-            case FrameType.ROOM -> room(in);
-            case FrameType.LANE ->
-                    new Lane(
+            case FrameType.KEY_RELEASED -> new KeyReleased(in.text(), in.u64());
+            case FrameType.CREDIT_UPDATE -> update(in);
+            case FrameType.KEY_QUEUE_MESSAGE ->
+                    new KeyQueueMessage(
                             in.varint(),
                             in.text(),
                             in.varint(),
                             in.varint(),
                             in.flag(),
                             message(in));
-            case FrameType.LANES_WANTED -> new LanesWanted(in.text(), in.varint());
-            case FrameType.LANES_HELD ->
-                    new LanesHeld(in.text(), in.varint(), in.varint(), messages(in), in.flag());
+            case FrameType.KEY_LOCK_QUERY -> new KeyLockQuery(in.text(), in.varint());
+            case FrameType.KEY_LOCK_REPORT ->
+                    new KeyLockReport(in.text(), in.varint(), in.varint(), messages(in), in.flag());
             case FrameType.LEAVING -> new Leaving(in.varint());
-            case FrameType.TAKE -> take(in);
-            case FrameType.REMINDER -> new Reminder(take(in));
+            case FrameType.SESSION_REQUEST -> take(in);
+            case FrameType.REPEATED_REQUEST -> new RepeatedRequest(take(in));
             case FrameType.UNCLAIMED -> new Unclaimed(in.varint(), in.text());
             case FrameType.SESSION -> new Session(in.varint(), in.flag(), items(in), in.flag());
             case FrameType.HANDOVER -> new Handover(in.varint(), in.text(), items(in), in.flag());
@@ -93,13 +93,13 @@ public final class FrameDecoder {
         };
     }
 
-    private static Room room(WireReader in) throws BadFrameException {
+    private static CreditUpdate update(WireReader in) throws BadFrameException {
         int count = in.count(4);
-        List<Room.Free> members = new ArrayList<>(count);
+        List<CreditUpdate.Credit> members = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            members.add(new Room.Free(in.text(), in.text(), in.varint(), in.varint32()));
+            members.add(new CreditUpdate.Credit(in.text(), in.text(), in.varint(), in.varint32()));
         }
-        return new Room(members);
+        return new CreditUpdate(members);
     }
 
     private static RetainedDigest digest(WireReader in) throws BadFrameException {
@@ -111,11 +111,11 @@ public final class FrameDecoder {
         return new RetainedDigest(topics, in.flag());
     }
 
-    private static List<Luggage.Item> items(WireReader in) throws BadFrameException {
+    private static List<SnapshotItems.Item> items(WireReader in) throws BadFrameException {
         int count = in.count(3);
-        List<Luggage.Item> items = new ArrayList<>(count);
+        List<SnapshotItems.Item> items = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            items.add(new Luggage.Item(in.text(), in.blob(), in.blob()));
+            items.add(new SnapshotItems.Item(in.text(), in.blob(), in.blob()));
         }
         return items;
     }
@@ -129,9 +129,9 @@ public final class FrameDecoder {
         return texts;
     }
 
-    private static List<Carried> messages(WireReader in) throws BadFrameException {
+    private static List<ForwardedMessage> messages(WireReader in) throws BadFrameException {
         int count = in.count(SMALLEST_MESSAGE);
-        List<Carried> messages = new ArrayList<>(count);
+        List<ForwardedMessage> messages = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             messages.add(message(in));
         }
@@ -142,7 +142,7 @@ public final class FrameDecoder {
         return new Version(in.varint(), in.text());
     }
 
-    private static Carried message(WireReader in) throws BadFrameException {
+    private static ForwardedMessage message(WireReader in) throws BadFrameException {
         int flags = in.u8();
         int qos = flags & FrameEncoder.QOS;
         if (qos > 2 || flags >= FrameEncoder.PROPERTIES << 1) {
@@ -152,12 +152,13 @@ public final class FrameDecoder {
         String publisher = in.text();
         long identity = in.u64();
         long expiry = (flags & FrameEncoder.EXPIRES) != 0 ? in.varint() : -1;
-        long remaining = (flags & FrameEncoder.REMAINS) != 0 ? in.varint() : Carried.FOREVER;
+        long remaining =
+                (flags & FrameEncoder.REMAINS) != 0 ? in.varint() : ForwardedMessage.FOREVER;
         byte[] properties =
                 (flags & FrameEncoder.PROPERTIES) != 0 ? in.blob() : Publish.NO_PROPERTIES;
         boolean retain = (flags & FrameEncoder.RETAIN) != 0;
         Publish publish = new Publish(topic, in.blob(), qos, retain, false, 0, expiry, properties);
-        return new Carried(publish, publisher, identity, remaining);
+        return new ForwardedMessage(publish, publisher, identity, remaining);
     }
 
     private static Verdict verdict(WireReader in) throws BadFrameException {
@@ -173,7 +174,7 @@ public final class FrameDecoder {
         };
     }
 
-    private static Take take(WireReader in) throws BadFrameException {
-        return new Take(in.varint(), in.text(), in.varint(), in.flag(), in.u64());
+    private static SessionRequest take(WireReader in) throws BadFrameException {
+        return new SessionRequest(in.varint(), in.text(), in.varint(), in.flag(), in.u64());
     }
 }

@@ -1,27 +1,27 @@
 package io.rotamq.cluster.wire;
 
-import io.rotamq.core.durable.Luggage;
-import io.rotamq.core.link.Carried;
+import io.rotamq.core.durable.SnapshotItems;
+import io.rotamq.core.link.ForwardedMessage;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Frame.Answer;
+import io.rotamq.core.link.Frame.CreditUpdate;
 import io.rotamq.core.link.Frame.Directed;
 import io.rotamq.core.link.Frame.Flush;
 import io.rotamq.core.link.Frame.Flushed;
 import io.rotamq.core.link.Frame.Handover;
-import io.rotamq.core.link.Frame.Lane;
-import io.rotamq.core.link.Frame.LanesHeld;
-import io.rotamq.core.link.Frame.LanesWanted;
+import io.rotamq.core.link.Frame.KeyLockQuery;
+import io.rotamq.core.link.Frame.KeyLockReport;
+import io.rotamq.core.link.Frame.KeyQueueMessage;
+import io.rotamq.core.link.Frame.KeyReleased;
 import io.rotamq.core.link.Frame.Leaving;
 import io.rotamq.core.link.Frame.Moved;
-import io.rotamq.core.link.Frame.Over;
-import io.rotamq.core.link.Frame.Plain;
-import io.rotamq.core.link.Frame.Reminder;
+import io.rotamq.core.link.Frame.NonShared;
+import io.rotamq.core.link.Frame.RepeatedRequest;
 import io.rotamq.core.link.Frame.Retained;
 import io.rotamq.core.link.Frame.RetainedDigest;
 import io.rotamq.core.link.Frame.RetainedWanted;
-import io.rotamq.core.link.Frame.Room;
 import io.rotamq.core.link.Frame.Session;
-import io.rotamq.core.link.Frame.Take;
+import io.rotamq.core.link.Frame.SessionRequest;
 import io.rotamq.core.link.Frame.Unclaimed;
 import io.rotamq.core.link.Frame.Verdict;
 import io.rotamq.core.link.Frame.Version;
@@ -40,37 +40,38 @@ public final class FrameEncoder {
 
     public static void write(Frame frame, WireWriter out) {
         switch (frame) {
-            case Plain plain -> message(out.begin(FrameType.PLAIN).varint(plain.id()), plain);
+            case NonShared copy -> message(out.begin(FrameType.NON_SHARED).varint(copy.id()), copy);
             case Directed directed -> directed(out.begin(FrameType.DIRECTED), directed);
             case Answer answer ->
                     out.begin(FrameType.ANSWER)
                             .varint(answer.id())
                             .u8(code(answer.verdict()))
                             .varint32(answer.free());
-            case Over over -> out.begin(FrameType.OVER).text(over.group()).u64(over.message());
-            case Room room -> room(out.begin(FrameType.ROOM), room);
-            case Lane lane ->
+            case KeyReleased release ->
+                    out.begin(FrameType.KEY_RELEASED).text(release.group()).u64(release.message());
+            case CreditUpdate update -> credit(out.begin(FrameType.CREDIT_UPDATE), update);
+            case KeyQueueMessage keyed ->
                     message(
-                            out.begin(FrameType.LANE)
-                                    .varint(lane.id())
-                                    .text(lane.group())
-                                    .varint(lane.after())
-                                    .varint(lane.seniority())
-                                    .flag(lane.stored()),
-                            lane.message());
-            case LanesWanted wanted ->
-                    out.begin(FrameType.LANES_WANTED).text(wanted.group()).varint(wanted.round());
-            case LanesHeld held -> {
-                out.begin(FrameType.LANES_HELD)
-                        .text(held.group())
-                        .varint(held.round())
-                        .varint(held.adopted());
-                messages(out, held.held());
-                out.flag(held.last());
+                            out.begin(FrameType.KEY_QUEUE_MESSAGE)
+                                    .varint(keyed.id())
+                                    .text(keyed.group())
+                                    .varint(keyed.after())
+                                    .varint(keyed.seniority())
+                                    .flag(keyed.stored()),
+                            keyed.message());
+            case KeyLockQuery query ->
+                    out.begin(FrameType.KEY_LOCK_QUERY).text(query.group()).varint(query.round());
+            case KeyLockReport report -> {
+                out.begin(FrameType.KEY_LOCK_REPORT)
+                        .text(report.group())
+                        .varint(report.round())
+                        .varint(report.adopted());
+                messages(out, report.held());
+                out.flag(report.last());
             }
             case Leaving leaving -> out.begin(FrameType.LEAVING).varint(leaving.incarnation());
-            case Take take -> take(out.begin(FrameType.TAKE), take);
-            case Reminder(var take) -> take(out.begin(FrameType.REMINDER), take);
+            case SessionRequest take -> take(out.begin(FrameType.SESSION_REQUEST), take);
+            case RepeatedRequest(var take) -> take(out.begin(FrameType.REPEATED_REQUEST), take);
             case Unclaimed(var id, var clientId) ->
                     out.begin(FrameType.UNCLAIMED).varint(id).text(clientId);
             case Session session -> session(out.begin(FrameType.SESSION), session);
@@ -96,8 +97,8 @@ public final class FrameEncoder {
         out.finish();
     }
 
-    private static void message(WireWriter out, Plain plain) {
-        message(out, plain.message());
+    private static void message(WireWriter out, NonShared copy) {
+        message(out, copy.message());
     }
 
     private static void directed(WireWriter out, Directed directed) {
@@ -111,9 +112,9 @@ public final class FrameEncoder {
         message(out, directed.message());
     }
 
-    private static void room(WireWriter out, Room room) {
-        out.varint(room.members().size());
-        for (Room.Free free : room.members()) {
+    private static void credit(WireWriter out, CreditUpdate update) {
+        out.varint(update.members().size());
+        for (CreditUpdate.Credit free : update.members()) {
             out.text(free.group()).text(free.member()).varint(free.joined()).varint32(free.free());
         }
     }
@@ -138,9 +139,9 @@ public final class FrameEncoder {
         out.flag(digest.last());
     }
 
-    private static void items(WireWriter out, List<Luggage.Item> items) {
+    private static void items(WireWriter out, List<SnapshotItems.Item> items) {
         out.varint(items.size());
-        for (Luggage.Item item : items) {
+        for (SnapshotItems.Item item : items) {
             out.text(item.kind()).blob(item.key()).blob(item.value());
         }
     }
@@ -152,9 +153,9 @@ public final class FrameEncoder {
         }
     }
 
-    private static void messages(WireWriter out, List<Carried> messages) {
+    private static void messages(WireWriter out, List<ForwardedMessage> messages) {
         out.varint(messages.size());
-        for (Carried message : messages) {
+        for (ForwardedMessage message : messages) {
             message(out, message);
         }
     }
@@ -163,10 +164,10 @@ public final class FrameEncoder {
         out.varint(version.time()).text(version.node());
     }
 
-    private static void message(WireWriter out, Carried carried) {
-        Publish publish = carried.publish();
+    private static void message(WireWriter out, ForwardedMessage forwarded) {
+        Publish publish = forwarded.publish();
         boolean expires = publish.messageExpiry() >= 0;
-        boolean remains = carried.remaining() != Carried.FOREVER;
+        boolean remains = forwarded.remaining() != ForwardedMessage.FOREVER;
         boolean properties = publish.properties().length > 0;
         out.u8(
                 publish.qos()
@@ -174,12 +175,12 @@ public final class FrameEncoder {
                         | (expires ? EXPIRES : 0)
                         | (remains ? REMAINS : 0)
                         | (properties ? PROPERTIES : 0));
-        out.topic(publish.topic()).text(carried.publisher()).u64(carried.identity());
+        out.topic(publish.topic()).text(forwarded.publisher()).u64(forwarded.identity());
         if (expires) {
             out.varint(publish.messageExpiry());
         }
         if (remains) {
-            out.varint(carried.remaining());
+            out.varint(forwarded.remaining());
         }
         if (properties) {
             out.blob(publish.properties());
@@ -198,7 +199,7 @@ public final class FrameEncoder {
         };
     }
 
-    private static void take(WireWriter out, Take take) {
+    private static void take(WireWriter out, SessionRequest take) {
         out.varint(take.id())
                 .text(take.clientId())
                 .varint(take.epoch())

@@ -1,7 +1,7 @@
 package io.rotamq.cluster.wire;
 
-import io.rotamq.core.durable.Luggage;
-import io.rotamq.core.link.Carried;
+import io.rotamq.core.durable.SnapshotItems;
+import io.rotamq.core.link.ForwardedMessage;
 import io.rotamq.core.link.Frame;
 import io.rotamq.mqtt.Publish;
 import java.util.List;
@@ -19,21 +19,23 @@ public final class FrameSize {
     public static long of(Frame frame) {
         return BASE
                 + switch (frame) {
-                    case Frame.Plain plain -> of(plain.message());
+                    case Frame.NonShared copy -> of(copy.message());
                     case Frame.Directed directed ->
                             directed.group().length()
                                     + directed.member().length()
                                     + of(directed.message());
                     case Frame.Answer answer -> 0;
                     case Frame.Opaque opaque -> opaque.body().length;
-                    case Frame.Over over -> over.group().length();
-                    case Frame.Room room -> ofRoom(room);
-                    case Frame.Lane lane -> lane.group().length() + of(lane.message());
-                    case Frame.LanesWanted wanted -> wanted.group().length();
-                    case Frame.LanesHeld held -> held.group().length() + ofMessages(held.held());
+                    case Frame.KeyReleased release -> release.group().length();
+                    case Frame.CreditUpdate update -> ofRoom(update);
+                    case Frame.KeyQueueMessage keyed ->
+                            keyed.group().length() + of(keyed.message());
+                    case Frame.KeyLockQuery query -> query.group().length();
+                    case Frame.KeyLockReport report ->
+                            report.group().length() + ofMessages(report.held());
                     case Frame.Leaving leaving -> 0;
-                    case Frame.Take take -> take.clientId().length();
-                    case Frame.Reminder(var take) -> take.clientId().length();
+                    case Frame.SessionRequest take -> take.clientId().length();
+                    case Frame.RepeatedRequest(var take) -> take.clientId().length();
                     case Frame.Unclaimed unclaimed -> unclaimed.clientId().length();
                     case Frame.Session session -> ofItems(session.items());
                     case Frame.Handover handover -> ofItems(handover.items());
@@ -44,18 +46,18 @@ public final class FrameSize {
                 };
     }
 
-    private static long of(Carried carried) {
-        Publish publish = carried.publish();
+    private static long of(ForwardedMessage forwarded) {
+        Publish publish = forwarded.publish();
         return ELEMENT
                 + publish.topic().length()
-                + carried.publisher().length()
+                + forwarded.publisher().length()
                 + publish.properties().length
                 + (long) publish.payload().length;
     }
 
-    private static long ofMessages(List<Carried> messages) {
+    private static long ofMessages(List<ForwardedMessage> messages) {
         long sum = 0;
-        for (Carried message : messages) {
+        for (ForwardedMessage message : messages) {
             sum += of(message);
         }
         return sum;
@@ -69,17 +71,17 @@ public final class FrameSize {
         return sum;
     }
 
-    private static long ofItems(List<Luggage.Item> items) {
+    private static long ofItems(List<SnapshotItems.Item> items) {
         long sum = 0;
-        for (Luggage.Item item : items) {
+        for (SnapshotItems.Item item : items) {
             sum += ELEMENT + item.key().length + (long) item.value().length;
         }
         return sum;
     }
 
-    private static long ofRoom(Frame.Room room) {
+    private static long ofRoom(Frame.CreditUpdate update) {
         long sum = 0;
-        for (Frame.Room.Free free : room.members()) {
+        for (Frame.CreditUpdate.Credit free : update.members()) {
             sum += ELEMENT + free.group().length() + free.member().length();
         }
         return sum;

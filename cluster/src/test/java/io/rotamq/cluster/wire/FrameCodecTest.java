@@ -115,10 +115,10 @@ class FrameCodecTest {
     void skipsWhatItDoesNotKnow() throws Exception {
         WireWriter out = new WireWriter(64);
         out.begin(200).text("from the future").finish();
-        FrameEncoder.write(new Frame.Over("g", 5), out);
+        FrameEncoder.write(new Frame.KeyReleased("g", 5), out);
         WireReader in = new WireReader(out.take());
         assertThat(FrameDecoder.read(in.next(), in)).isNull();
-        assertThat(FrameDecoder.read(in.next(), in)).isEqualTo(new Frame.Over("g", 5));
+        assertThat(FrameDecoder.read(in.next(), in)).isEqualTo(new Frame.KeyReleased("g", 5));
         assertThat(in.hasNext()).isFalse();
     }
 
@@ -175,14 +175,14 @@ class FrameCodecTest {
         byte[] bytes = new byte[WireWriter.HEADER + random.nextInt(60)];
         random.nextBytes(bytes);
         setLength(bytes, bytes.length - Integer.BYTES);
-        bytes[Integer.BYTES] = (byte) (FrameType.PLAIN + random.nextInt(20));
+        bytes[Integer.BYTES] = (byte) (FrameType.NON_SHARED + random.nextInt(20));
         return bytes;
     }
 
     /** A length in a frame is believed only when so much is there. */
     @Test
     void takesNoMemoryForLengthsThatAreMadeUp() {
-        for (int type = FrameType.PLAIN; type <= FrameType.MOVED; type++) {
+        for (int type = FrameType.NON_SHARED; type <= FrameType.MOVED; type++) {
             for (int at = WireWriter.HEADER; at < 20; at++) {
                 byte[] bytes = new byte[40];
                 setLength(bytes, bytes.length - Integer.BYTES);

@@ -139,7 +139,7 @@ class SharingRulesTest {
         GroupSettings defaults = sharing("sharing.backlog.max-messages: 10\n").defaults();
 
         assertThat(defaults.backlog().highWater()).isEqualTo(10);
-        assertThat(defaults.backlog().maximumLaneMessages()).isEqualTo(10);
+        assertThat(defaults.backlog().maximumKeyQueueMessages()).isEqualTo(10);
     }
 
     @Test

@@ -47,7 +47,8 @@ public final class InDoubtDeliveries {
             if (hasRetired.test(query.node())) {
                 answered(query.node(), query.receipt(), false);
             } else {
-                new Signal(Signal.RECEIPT_QUERY, query.receipt(), "").send(channels, query.node());
+                new AdoptionMessage(AdoptionMessage.RECEIPT_QUERY, query.receipt(), "")
+                        .send(channels, query.node());
             }
         }
     }

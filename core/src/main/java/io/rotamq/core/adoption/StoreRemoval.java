@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives up the store of a dead node that nobody can adopt, by leaving the registry as that node's
- * {@link Retirement} would. The others then stop waiting for it, and its clients get new sessions.
+ * {@link HandOverCompletion} would. The others then stop waiting for it, and its clients get new
+ * sessions.
  */
 public final class StoreRemoval {
     private final Registry registry;

@@ -15,15 +15,15 @@ public final class CarriedChoices {
         return latest;
     }
 
-    public void add(Enrollment member) {
+    public void add(JoinTerms member) {
         count(member, 1);
     }
 
-    public void remove(Enrollment member) {
+    public void remove(JoinTerms member) {
         count(member, -1);
     }
 
-    private void count(Enrollment member, int change) {
+    private void count(JoinTerms member, int change) {
         ClientChoice choice = member.choice();
         if (choice == null || member.tentative()) {
             return;

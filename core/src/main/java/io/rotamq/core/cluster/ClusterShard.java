@@ -253,7 +253,7 @@ public final class ClusterShard {
         receiver.receiveDirected(peer, frame);
     }
 
-    void receiveNonShared(Peer peer, Frame.Plain frame) {
+    void receiveNonShared(Peer peer, Frame.NonShared frame) {
         receiver.receiveNonShared(peer, frame);
     }
 

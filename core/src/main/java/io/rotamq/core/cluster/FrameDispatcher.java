@@ -5,8 +5,8 @@ import io.rotamq.core.cluster.membership.MembershipIndex;
 import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.cluster.membership.RemoteRoutes;
 import io.rotamq.core.cluster.ownership.KeyQueueOwnership;
-import io.rotamq.core.link.Carried;
 import io.rotamq.core.link.DuplicateFilter;
+import io.rotamq.core.link.ForwardedMessage;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Frame.Verdict;
 import io.rotamq.core.link.Link;
@@ -53,22 +53,22 @@ final class FrameDispatcher implements Link.Listener {
         peer.markResponsive();
         switch (frame) {
             case Frame.Directed directed -> dispatch(peer, directed);
-            case Frame.Plain plain -> dispatch(peer, plain);
+            case Frame.NonShared copy -> dispatch(peer, copy);
             case Frame.Answer answer -> answered(peer, answer);
-            case Frame.Room room ->
-                    remoteRoutes.updateCredit(peer, room.members(), peer.nextSequence());
-            case Frame.Lane lane -> dispatch(peer, lane);
-            case Frame.Over over ->
+            case Frame.CreditUpdate update ->
+                    remoteRoutes.updateCredit(peer, update.members(), peer.nextSequence());
+            case Frame.KeyQueueMessage keyed -> dispatch(peer, keyed);
+            case Frame.KeyReleased release ->
                     onGroupShard(
                             peer,
-                            over.group(),
-                            (keyQueues, group) -> keyQueues.unlocked(group, over.message()));
-            case Frame.LanesHeld held ->
+                            release.group(),
+                            (keyQueues, group) -> keyQueues.unlocked(group, release.message()));
+            case Frame.KeyLockReport report ->
                     onGroupShard(
                             peer,
-                            held.group(),
-                            (keyQueues, group) -> keyQueues.locksReported(peer, group, held));
-            case Frame.LanesWanted wanted -> queried(peer, wanted);
+                            report.group(),
+                            (keyQueues, group) -> keyQueues.locksReported(peer, group, report));
+            case Frame.KeyLockQuery query -> queried(peer, query);
             case Frame.Opaque opaque -> cluster.channels().received(from, opaque);
             case Frame.Flush flush -> flush(peer, flush);
             case Frame.Flushed(long id) -> flushed(peer, id);
@@ -81,8 +81,8 @@ final class FrameDispatcher implements Link.Listener {
                     node.execute(0, () -> retained.digest(peer.name(), digest));
             case Frame.RetainedWanted wanted ->
                     node.execute(0, () -> retained.wanted(peer.name(), wanted));
-            case Frame.Take _,
-                    Frame.Reminder _,
+            case Frame.SessionRequest _,
+                    Frame.RepeatedRequest _,
                     Frame.Unclaimed _,
                     Frame.Session _,
                     Frame.Handover _,
@@ -146,14 +146,14 @@ final class FrameDispatcher implements Link.Listener {
         }
     }
 
-    private void queried(Peer peer, Frame.LanesWanted frame) {
+    private void queried(Peer peer, Frame.KeyLockQuery frame) {
         Group group = group(peer, frame.group());
         int shard = group == null ? 0 : group.owner();
         ClusterShard target = cluster.shard(shard);
         node.execute(shard, () -> target.keyQueues().queried(peer, group, frame));
     }
 
-    private void dispatch(Peer peer, Frame.Lane frame) {
+    private void dispatch(Peer peer, Frame.KeyQueueMessage frame) {
         if (!isNew(peer, frame.id())) {
             return;
         }
@@ -183,7 +183,7 @@ final class FrameDispatcher implements Link.Listener {
     }
 
     /** Selects the shard by publisher, which keeps each publisher's messages in order. */
-    private void dispatch(Peer peer, Frame.Plain frame) {
+    private void dispatch(Peer peer, Frame.NonShared frame) {
         if (isNew(peer, frame.id(), frame.message())) {
             int shard = shard(frame.message());
             ClusterShard target = cluster.shard(shard);
@@ -201,12 +201,12 @@ final class FrameDispatcher implements Link.Listener {
         node.execute(shard, () -> target.receiveRetained(peer, frame));
     }
 
-    private int shard(Carried message) {
+    private int shard(ForwardedMessage message) {
         return Math.floorMod(message.publisher().hashCode(), node.shards());
     }
 
     /** False for a duplicate, which gets the same answer as the original. */
-    private boolean isNew(Peer peer, long id, Carried message) {
+    private boolean isNew(Peer peer, long id, ForwardedMessage message) {
         return message.publish().qos() == 0 || isNew(peer, id);
     }
 

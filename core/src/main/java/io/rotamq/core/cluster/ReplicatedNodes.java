@@ -1,9 +1,9 @@
 package io.rotamq.core.cluster;
 
+import io.rotamq.core.adoption.AdoptionMessage;
+import io.rotamq.core.adoption.HandOverCompletion;
 import io.rotamq.core.adoption.InDoubtDeliveries;
 import io.rotamq.core.adoption.RegistryCompleteness;
-import io.rotamq.core.adoption.Retirement;
-import io.rotamq.core.adoption.Signal;
 import io.rotamq.core.cluster.membership.LocalNode;
 import io.rotamq.core.cluster.membership.Membership;
 import io.rotamq.core.cluster.membership.Peer;
@@ -41,9 +41,9 @@ public final class ReplicatedNodes {
     private final Receipts receipts = new Receipts();
     private final InDoubtDeliveries inDoubt;
     private final RegistryCompleteness completeness;
-    private final Retirement retirement;
+    private final HandOverCompletion completion;
     private BiConsumer<String, String> fetchRequests = (_, _) -> {};
-    private BiConsumer<String, Signal> transferSignals = (_, _) -> {};
+    private BiConsumer<String, AdoptionMessage> transferSignals = (_, _) -> {};
     private final RecoveredGroups recovered;
 
     ReplicatedNodes(Cluster cluster, LocalNode node, Peers peers, RegistryAnnouncer announcer) {
@@ -59,8 +59,8 @@ public final class ReplicatedNodes {
                         cluster.ports().registry(),
                         cluster.knownNodes()::names);
         this.inDoubt = new InDoubtDeliveries(cluster.channels());
-        this.retirement =
-                new Retirement(
+        this.completion =
+                new HandOverCompletion(
                         cluster.channels(),
                         announcer,
                         new RetiringNode(),
@@ -177,7 +177,7 @@ public final class ReplicatedNodes {
     }
 
     /** Sets the listener for answers about transfers; before the node joins. */
-    public void onTransferSignal(BiConsumer<String, Signal> listener) {
+    public void onTransferSignal(BiConsumer<String, AdoptionMessage> listener) {
         transferSignals = listener;
     }
 
@@ -204,7 +204,7 @@ public final class ReplicatedNodes {
         if (membership.isLast() && !membership.isAdopted()) {
             return handedOver;
         }
-        return retirement.proceed(
+        return completion.proceed(
                 shard,
                 handedOver
                         && membership.isComplete()
@@ -216,7 +216,7 @@ public final class ReplicatedNodes {
     /** On the first shard. */
     void tick(long now, Journal journal) {
         inDoubt.tick(name -> membership.isComplete() && !contains(name));
-        retirement.tick(now);
+        completion.tick(now);
         if (cluster.settings().replicated() && membership.isComplete()) {
             cluster.knownNodes().markObsolete();
         }
@@ -234,43 +234,44 @@ public final class ReplicatedNodes {
     }
 
     private void received(String from, byte[] body) {
-        Signal signal = Signal.parse(body);
-        if (signal == null) {
+        AdoptionMessage message = AdoptionMessage.parse(body);
+        if (message == null) {
             return;
         }
-        switch (signal.type()) {
-            case Signal.FETCH_SESSION -> fetchRequests.accept(from, signal.text());
-            case Signal.RECEIPT_QUERY -> afterCommitsIf(_ -> true, () -> answerQuery(from, signal));
-            case Signal.RECEIPT_FOUND -> inDoubt.answered(from, signal.number(), true);
-            case Signal.RECEIPT_MISSING -> inDoubt.answered(from, signal.number(), false);
+        switch (message.type()) {
+            case AdoptionMessage.FETCH_SESSION -> fetchRequests.accept(from, message.text());
+            case AdoptionMessage.RECEIPT_QUERY ->
+                    afterCommitsIf(_ -> true, () -> answerQuery(from, message));
+            case AdoptionMessage.RECEIPT_FOUND -> inDoubt.answered(from, message.number(), true);
+            case AdoptionMessage.RECEIPT_MISSING -> inDoubt.answered(from, message.number(), false);
 
-            case Signal.RETIRE_REQUEST -> grantRetirement(peers.get(from), signal);
-            case Signal.RETIRE_GRANTED -> retirement.granted(from, signal);
-            case Signal.TRANSFER_QUERY -> answerTransferQuery(from, signal);
-            case Signal.TRANSFER_COMMITTED, Signal.TRANSFER_REFUSED ->
-                    transferSignals.accept(from, signal);
+            case AdoptionMessage.RETIRE_REQUEST -> grantRetirement(peers.get(from), message);
+            case AdoptionMessage.RETIRE_GRANTED -> completion.granted(from, message);
+            case AdoptionMessage.TRANSFER_QUERY -> answerTransferQuery(from, message);
+            case AdoptionMessage.TRANSFER_COMMITTED, AdoptionMessage.TRANSFER_REFUSED ->
+                    transferSignals.accept(from, message);
             default -> {} // a signal of a newer version
         }
     }
 
-    private void answerQuery(String from, Signal query) {
+    private void answerQuery(String from, AdoptionMessage query) {
         boolean found = receipts.contains(Receipts.scope(from), query.number());
-        query.reply(found ? Signal.RECEIPT_FOUND : Signal.RECEIPT_MISSING)
+        query.reply(found ? AdoptionMessage.RECEIPT_FOUND : AdoptionMessage.RECEIPT_MISSING)
                 .send(cluster.channels(), from);
     }
 
-    private void answerTransferQuery(String from, Signal query) {
+    private void answerTransferQuery(String from, AdoptionMessage query) {
         boolean found = cluster.transfers().hasReceipt(from, query.number());
-        query.reply(found ? Signal.TRANSFER_COMMITTED : Signal.TRANSFER_REFUSED)
+        query.reply(found ? AdoptionMessage.TRANSFER_COMMITTED : AdoptionMessage.TRANSFER_REFUSED)
                 .send(cluster.channels(), from);
     }
 
-    private void grantRetirement(Peer peer, Signal request) {
+    private void grantRetirement(Peer peer, AdoptionMessage request) {
         if (membership.hasApplied(request.number()) && !inDoubt.awaits(peer.name())) {
             afterCommitsIf(
                     shard -> shard.isDoneWith(peer),
                     () ->
-                            request.reply(Signal.RETIRE_GRANTED)
+                            request.reply(AdoptionMessage.RETIRE_GRANTED)
                                     .send(cluster.channels(), peer.name()));
         }
     }
@@ -291,7 +292,7 @@ public final class ReplicatedNodes {
                 });
     }
 
-    private final class RetiringNode implements Retirement.Host {
+    private final class RetiringNode implements HandOverCompletion.Host {
         @Override
         public int shards() {
             return node.shards();

@@ -1,10 +1,10 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.choice.Enrollment;
+import io.rotamq.core.choice.JoinTerms;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.membership.Membership;
 import io.rotamq.core.connection.GroupAdmission.Accepted;
-import io.rotamq.core.connection.GroupAdmission.Applicant;
+import io.rotamq.core.connection.GroupAdmission.JoinRequest;
 import io.rotamq.core.connection.GroupAdmission.Refused;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.loop.Timers.Timer;
@@ -32,12 +32,12 @@ final class AdmissionRace {
                     ReasonCode.QUOTA_EXCEEDED,
                     "the cluster has not confirmed that no other worker came first; try again");
 
-    private record Entrant(int position, Applicant applicant, Member member) {}
+    private record PendingJoin(int position, JoinRequest request, Member member) {}
 
     private final EventLoop loop;
     private final GroupAdmission admission;
     private final Session session;
-    private final List<Entrant> undecided = new ArrayList<>(0);
+    private final List<PendingJoin> undecided = new ArrayList<>(0);
     private final Map<Integer, Refused> refusals = new TreeMap<>();
     private @Nullable Runnable whenDecided;
     private @Nullable Timer deadline;
@@ -50,8 +50,8 @@ final class AdmissionRace {
     }
 
     /** Adds the member that the filter at this position of the SUBSCRIBE has made. */
-    void enter(int position, Applicant applicant, Member member) {
-        undecided.add(new Entrant(position, applicant, member));
+    void enter(int position, JoinRequest request, Member member) {
+        undecided.add(new PendingJoin(position, request, member));
     }
 
     boolean isEmpty() {
@@ -73,9 +73,9 @@ final class AdmissionRace {
 
     /** Without the registry, a tentative member is refused and any other stays. */
     void giveUp() {
-        for (Entrant entrant : undecided) {
-            if (entrant.member().isTentative()) {
-                refuse(entrant, UNCONFIRMED);
+        for (PendingJoin join : undecided) {
+            if (join.member().isTentative()) {
+                refuse(join, UNCONFIRMED);
             }
         }
         undecided.clear();
@@ -92,8 +92,7 @@ final class AdmissionRace {
             return;
         }
         long changes = view.changes();
-        undecided.removeIf(
-                entrant -> admission.routes().withAdmissionLock(() -> decide(entrant, view)));
+        undecided.removeIf(join -> admission.routes().withAdmissionLock(() -> decide(join, view)));
         if (undecided.isEmpty()) {
             finish();
         } else {
@@ -102,11 +101,11 @@ final class AdmissionRace {
     }
 
     /** False if it is too early. */
-    private boolean decide(Entrant entrant, Membership view) {
-        Member member = entrant.member();
+    private boolean decide(PendingJoin join, Membership view) {
+        Member member = join.member();
         if (member.hasLeft()) {
             if (member.isTentative()) {
-                refusals.put(entrant.position(), UNCONFIRMED);
+                refusals.put(join.position(), UNCONFIRMED);
             }
             return true;
         }
@@ -114,24 +113,23 @@ final class AdmissionRace {
             return view.isOutdated() && !member.isTentative();
         }
 
-        switch (admission.settle(entrant.applicant(), member)) {
+        switch (admission.settle(join.request(), member)) {
             case null -> {
                 return false;
             }
-            case Refused refusal -> refuse(entrant, refusal);
+            case Refused refusal -> refuse(join, refusal);
             case Accepted accepted -> {
-                Enrollment enrollment = accepted.enrollment(false);
-                session.subscriptionEditor()
-                        .updateEnrollment(entrant.applicant().filter(), enrollment);
+                JoinTerms terms = accepted.terms(false);
+                session.subscriptionEditor().updateEnrollment(join.request().filter(), terms);
             }
         }
         return true;
     }
 
-    private void refuse(Entrant entrant, Refused refusal) {
-        refusals.put(entrant.position(), refusal);
-        if (!entrant.member().hasLeft()) {
-            session.subscriptionEditor().unsubscribe(entrant.applicant().filter());
+    private void refuse(PendingJoin join, Refused refusal) {
+        refusals.put(join.position(), refusal);
+        if (!join.member().hasLeft()) {
+            session.subscriptionEditor().unsubscribe(join.request().filter());
         }
     }
 

@@ -53,7 +53,7 @@ final class ConnectionState {
     boolean isSendWindowFull() {
         for (Subscription subscription : session().subscriptions()) {
             Member member = subscription.member();
-            if (member != null && member.limit().room() == 0) {
+            if (member != null && member.limit().credit() == 0) {
                 return true;
             }
         }

@@ -2,7 +2,7 @@ package io.rotamq.core.connection;
 
 import io.rotamq.core.choice.ChoiceRequest;
 import io.rotamq.core.choice.ClientChoice;
-import io.rotamq.core.choice.Enrollment;
+import io.rotamq.core.choice.JoinTerms;
 import io.rotamq.core.choice.OperatorRules;
 import io.rotamq.core.choice.RoutingKeyText;
 import io.rotamq.core.cluster.Cluster;
@@ -39,7 +39,7 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
         DURABLE_EXCLUSIVE
     }
 
-    record Applicant(
+    record JoinRequest(
             SubscriptionFilter filter,
             String clientId,
             int qos,
@@ -56,19 +56,19 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
      */
     record Accepted(@Nullable ClientChoice choice, boolean first, boolean contested)
             implements Decision {
-        Enrollment enrollment(boolean mayBeTentative) {
-            return Enrollment.of(choice, contested && mayBeTentative);
+        JoinTerms terms(boolean mayBeTentative) {
+            return JoinTerms.of(choice, contested && mayBeTentative);
         }
     }
 
     /**
      * @param subscribed whether the session is a confirmed member already
      */
-    Decision decide(Applicant applicant, boolean subscribed) {
-        Group group = routes.group(applicant.filter());
+    Decision decide(JoinRequest request, boolean subscribed) {
+        Group group = routes.group(request.filter());
         while (true) {
             ClientChoice choice = choiceOf(group);
-            Decision decision = decide(applicant, subscribed, group, choice);
+            Decision decision = decide(request, subscribed, group, choice);
             // Otherwise the members that it has read may not belong to that choice.
             if (Objects.equals(choice, choiceOf(group))) {
                 return decision;
@@ -81,19 +81,19 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
     }
 
     private Decision decide(
-            Applicant applicant,
+            JoinRequest request,
             boolean subscribed,
             @Nullable Group group,
             @Nullable ClientChoice carried) {
         ClientChoice choice = carried;
-        OperatorRules rules = routes.rulesOf(applicant.filter());
-        boolean first = !hasOther(applicant, group, member -> !member.isVacant());
+        OperatorRules rules = routes.rulesOf(request.filter());
+        boolean first = !hasOther(request, group, member -> !member.isVacant());
         boolean chooses = false;
-        if (applicant.kind() == Kind.PLAIN
-                && applicant.request() instanceof ChoiceRequest.Asked asked) {
+        if (request.kind() == Kind.PLAIN
+                && request.request() instanceof ChoiceRequest.Asked asked) {
             // A member from before consumers could choose repeats its request, now with effect.
             chooses = subscribed ? choice == null : first;
-            ClientChoice wanted = chooses ? choose(asked, rules, choice, applicant) : choice;
+            ClientChoice wanted = chooses ? choose(asked, rules, choice, request) : choice;
             String refusal = refusal(asked, rules, wanted);
             if (refusal != null) {
                 return new Refused(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, refusal);
@@ -102,13 +102,13 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
         }
 
         GroupSettings settings = rules.settings(choice);
-        if (settings.choice().strategy() == StrategyName.KEY_SHARED && applicant.qos() == 0) {
+        if (settings.choice().strategy() == StrategyName.KEY_SHARED && request.qos() == 0) {
             return new Refused(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, NEEDS_ACKNOWLEDGEMENTS);
         }
-        boolean exclusive = isExclusive(applicant.kind(), settings);
+        boolean exclusive = isExclusive(request.kind(), settings);
         boolean newlyLimited =
                 !subscribed || (chooses && !isExclusive(Kind.PLAIN, rules.settings(null)));
-        if (exclusive && newlyLimited && isOccupied(applicant, group, settings)) {
+        if (exclusive && newlyLimited && isOccupied(request, group, settings)) {
             return new Refused(
                     ReasonCode.QUOTA_EXCEEDED,
                     settings.maximumMembers() == 1
@@ -119,10 +119,10 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
     }
 
     /** Decides again for a member that has joined; null while an earlier one could rule it out. */
-    @Nullable Decision settle(Applicant applicant, Member own) {
+    @Nullable Decision settle(JoinRequest request, Member own) {
         // In this order: a rival that is confirmed between the two must count in one of them.
-        boolean rivalled = hasEarlierRival(applicant, own);
-        Decision decision = decide(applicant, false);
+        boolean rivalled = hasEarlierRival(request, own);
+        Decision decision = decide(request, false);
         return rivalled
                         && decision instanceof Accepted accepted
                         && (accepted.first() || accepted.contested())
@@ -131,13 +131,13 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
     }
 
     /** Whether another member, which registered earlier, still awaits its decision. */
-    private static boolean hasEarlierRival(Applicant applicant, Member own) {
+    private static boolean hasEarlierRival(JoinRequest request, Member own) {
         return hasMember(
                 own.group(),
                 other ->
                         other.isTentative()
                                 && other.joined() > 0
-                                && !other.recipient().clientId().equals(applicant.clientId())
+                                && !other.recipient().clientId().equals(request.clientId())
                                 && isEarlier(other, own));
     }
 
@@ -153,13 +153,13 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
             ChoiceRequest.Asked asked,
             OperatorRules rules,
             @Nullable ClientChoice carried,
-            Applicant applicant) {
+            JoinRequest request) {
         if (carried != null && asked.isMetBy(rules.settings(carried))) {
             return carried;
         }
         long time =
                 Math.max(loop.clock().wallMillis(), carried == null ? 0 : carried.chosenAt() + 1);
-        return rules.choose(asked, time, applicant.clientId());
+        return rules.choose(asked, time, request.clientId());
     }
 
     /** Does not name the client that chose: members need not know each other. */
@@ -196,21 +196,21 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
 
     /** An offline session holds a plain group, but not a durable one. */
     private static boolean isOccupied(
-            Applicant applicant, @Nullable Group group, GroupSettings settings) {
-        boolean offlineCounts = applicant.kind() == Kind.PLAIN || settings.maximumMembers() == 1;
+            JoinRequest request, @Nullable Group group, GroupSettings settings) {
+        boolean offlineCounts = request.kind() == Kind.PLAIN || settings.maximumMembers() == 1;
         return hasOther(
-                applicant,
+                request,
                 group,
                 member -> member.takesPlace() && (offlineCounts || member.recipient().isOnline()));
     }
 
     /** The same client's session on another node is about to end, and does not count. */
     private static boolean hasOther(
-            Applicant applicant, @Nullable Group group, Predicate<Member> counts) {
+            JoinRequest request, @Nullable Group group, Predicate<Member> counts) {
         return hasMember(
                 group,
                 member ->
-                        !member.recipient().clientId().equals(applicant.clientId())
+                        !member.recipient().clientId().equals(request.clientId())
                                 && counts.test(member));
     }
 

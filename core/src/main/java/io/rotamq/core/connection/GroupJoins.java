@@ -2,8 +2,8 @@ package io.rotamq.core.connection;
 
 import io.rotamq.core.choice.ChoiceRequest;
 import io.rotamq.core.connection.GroupAdmission.Accepted;
-import io.rotamq.core.connection.GroupAdmission.Applicant;
 import io.rotamq.core.connection.GroupAdmission.Decision;
+import io.rotamq.core.connection.GroupAdmission.JoinRequest;
 import io.rotamq.core.connection.GroupAdmission.Kind;
 import io.rotamq.core.connection.GroupAdmission.Refused;
 import io.rotamq.core.connection.SubscribeHandler.Answer;
@@ -105,16 +105,16 @@ final class GroupJoins {
             case Admission.Ordinary() -> {}
         }
         int granted = kind == Kind.PLAIN ? qos : Math.min(qos, 1);
-        Applicant applicant =
-                new Applicant(filter, session.clientId(), granted, durable.request(), kind);
-        return admission.routes().withAdmissionLock(() -> join(position, applicant));
+        JoinRequest request =
+                new JoinRequest(filter, session.clientId(), granted, durable.request(), kind);
+        return admission.routes().withAdmissionLock(() -> join(position, request));
     }
 
-    private Answer join(int position, Applicant applicant) {
-        SubscriptionFilter filter = applicant.filter();
+    private Answer join(int position, JoinRequest request) {
+        SubscriptionFilter filter = request.filter();
         Member before = member(filter);
         boolean subscribed = before != null && !before.isTentative();
-        Decision decision = admission.decide(applicant, subscribed);
+        Decision decision = admission.decide(request, subscribed);
         if (decision instanceof Refused(var code, var reason)) {
             return new Answer(code, reason);
         }
@@ -129,19 +129,19 @@ final class GroupJoins {
                         .subscribe(
                                 filter,
                                 subscribe.requests().get(position),
-                                applicant.qos(),
+                                request.qos(),
                                 subscribe.subscriptionId(),
                                 Objects.requireNonNull(keys),
                                 durable.isExplicit(),
-                                accepted.enrollment(!subscribed));
+                                accepted.terms(!subscribed));
         return switch (result) {
             case NEW, REPLACED -> {
                 if (admission.cluster() != null
                         && !subscribed
                         && (accepted.first() || accepted.contested())) {
-                    race.enter(position, applicant, Objects.requireNonNull(member(filter)));
+                    race.enter(position, request, Objects.requireNonNull(member(filter)));
                 }
-                yield Answer.granted(applicant.qos());
+                yield Answer.granted(request.qos());
             }
             case NO_MEMORY -> Answer.EXHAUSTED;
             case GROUP_FULL ->

@@ -1,7 +1,7 @@
 package io.rotamq.core.connection;
 
 import io.rotamq.core.access.AccessRequest;
-import io.rotamq.core.choice.Enrollment;
+import io.rotamq.core.choice.JoinTerms;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.connection.SubscribeChecks.Grantable;
 import io.rotamq.core.connection.SubscribeChecks.Granted;
@@ -364,7 +364,7 @@ public final class SubscribeHandler {
                                 identifier,
                                 KeyFilter.ALL_KEYS,
                                 false,
-                                Enrollment.NONE);
+                                JoinTerms.NONE);
         if (outcome == SubscribeResult.NO_MEMORY) {
             return Answer.EXHAUSTED;
         }

@@ -1,6 +1,6 @@
 package io.rotamq.core.durable;
 
-import io.rotamq.core.durable.Luggage.Item;
+import io.rotamq.core.durable.SnapshotItems.Item;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.StoreException;
@@ -34,7 +34,7 @@ public record SessionSnapshot(
         @Nullable PageTransfer pages,
         Forwarding forwarding) {
     /** The session's id within a snapshot. */
-    public static final long SESSION = Luggage.SESSION;
+    public static final long SESSION = SnapshotItems.SESSION;
 
     /** Estimated bytes per record, without a payload. */
     private static final long RECORD = 64;
@@ -70,18 +70,18 @@ public record SessionSnapshot(
             List<Long> seen,
             List<Long> highWaterMarks,
             long gap,
-            Waiting waiting,
+            EarlierOwners waiting,
             List<ReplayRecord> replays,
             long copy) {
         public static final History NONE = new History(List.of(), List.of(), 0);
 
         public History(List<Long> seen, List<Long> highWaterMarks, long gap) {
-            this(seen, highWaterMarks, gap, Waiting.NONE, List.of(), 0);
+            this(seen, highWaterMarks, gap, EarlierOwners.NONE, List.of(), 0);
         }
 
         /** For messages that are forwarded after a snapshot. */
         public static History ofForwarded(long gap, long copy) {
-            return new History(List.of(), List.of(), gap, Waiting.NONE, List.of(), copy);
+            return new History(List.of(), List.of(), gap, EarlierOwners.NONE, List.of(), copy);
         }
     }
 
@@ -308,13 +308,13 @@ public record SessionSnapshot(
                 number(items, COPY));
     }
 
-    private static Waiting waiting(List<Item> items) {
+    private static EarlierOwners waiting(List<Item> items) {
         List<Long> numbers = new ArrayList<>();
         items.stream()
                 .filter(item -> item.kind().equals(WAITING))
                 .findAny()
                 .ifPresent(item -> readNumbers(item.value(), numbers));
-        return Waiting.of(numbers);
+        return EarlierOwners.of(numbers);
     }
 
     private static long number(List<Item> items, String kind) {

@@ -1,7 +1,7 @@
 package io.rotamq.core.durable;
 
 import io.rotamq.core.choice.ClientChoice;
-import io.rotamq.core.choice.Enrollment;
+import io.rotamq.core.choice.JoinTerms;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -37,7 +37,7 @@ public record SubscriptionRecord(
     /**
      * The subscription options that affect deliveries.
      *
-     * @param enrollment is stored as confirmed
+     * @param terms is stored as confirmed
      */
     public record Options(
             int qos,
@@ -45,10 +45,10 @@ public record SubscriptionRecord(
             boolean retainAsPublished,
             boolean explicitSettlement,
             boolean jobDetails,
-            Enrollment enrollment) {}
+            JoinTerms terms) {}
 
     public void put(Batch batch) {
-        ClientChoice choice = options.enrollment().choice();
+        ClientChoice choice = options.terms().choice();
         batch.put(Kind.SUBSCRIPTION).u64(session).utf8(filter.toString()).value();
         batch.u8(choice == null ? VERSION : WITH_CHOICE);
         batch.u8(
@@ -94,7 +94,7 @@ public record SubscriptionRecord(
                         (flags & 8) != 0,
                         (flags & 16) != 0,
                         (flags & 32) != 0,
-                        Enrollment.of(choice, false));
+                        JoinTerms.of(choice, false));
         return new SubscriptionRecord(
                 session, filter, options, identifier, generation, since, keys);
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lastSequence deliveries after this one have arrived directly, and wait for all of them
  */
-public record WaitRecord(long session, long lastSequence, Waiting waiting) {
+public record WaitRecord(long session, long lastSequence, EarlierOwners waiting) {
     private static final int VERSION = 1;
     private static final byte[] PREFIX = "core/wait/".getBytes(StandardCharsets.UTF_8);
 
@@ -45,6 +45,6 @@ public record WaitRecord(long session, long lastSequence, Waiting waiting) {
             numbers.add(in.u64());
         }
         in.end();
-        return new WaitRecord(session, lastSequence, Waiting.of(numbers));
+        return new WaitRecord(session, lastSequence, EarlierOwners.of(numbers));
     }
 }

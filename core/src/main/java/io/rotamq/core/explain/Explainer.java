@@ -129,7 +129,7 @@ public final class Explainer {
         List<Grant> grants = session.plainGrants(message);
         List<Exclusion> excluded = noLocal(session, message, grants);
         List<ExpectedDelivery> deliveries = new ArrayList<>();
-        int credit = session.queued() > 0 ? 0 : session.window().room();
+        int credit = session.queued() > 0 ? 0 : session.window().credit();
         for (Grant grant : grants) {
             Exclusion drop = drop(session, message, grant);
             if (drop == null) {

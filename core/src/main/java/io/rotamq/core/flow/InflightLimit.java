@@ -45,7 +45,7 @@ public final class InflightLimit {
     }
 
     /** How many more deliveries can be reserved. */
-    public int room() {
+    public int credit() {
         int maximum = limit;
         return maximum == 0
                 ? Integer.MAX_VALUE

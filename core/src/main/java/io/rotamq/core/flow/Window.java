@@ -51,7 +51,7 @@ public final class Window {
     }
 
     /** The credit that can be claimed now; 0 while the socket is full or the session is offline. */
-    public int room() {
+    public int credit() {
         long w = word.get();
         return refusal(w) < 0 ? 0 : (int) (w & CREDIT);
     }

@@ -58,7 +58,7 @@ public final class ReplaceableSessions {
             }
             GroupMembers members = member.group().members();
             if (!members.accepts(session.clientId(), isDurable(member.group(), routes))
-                    || !Objects.equals(members.choice(), member.grant().enrollment().choice())) {
+                    || !Objects.equals(members.choice(), member.grant().terms().choice())) {
                 return true;
             }
         }

@@ -1,6 +1,6 @@
 package io.rotamq.core.link;
 
-import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.durable.SnapshotItems;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
@@ -18,7 +18,7 @@ public sealed interface Frame {
     long UNANSWERED = 0;
 
     /** A message for all non-shared subscribers of the receiver. Answered unless it is QoS 0. */
-    record Plain(long id, Carried message) implements Frame {}
+    record NonShared(long id, ForwardedMessage message) implements Frame {}
 
     /**
      * A message for the group member that the sender chose. The receiver tries no other member.
@@ -29,7 +29,7 @@ public sealed interface Frame {
      *     with the same client identifier
      * @param view the epoch of the sender's window for the member. After one refusal the receiver
      *     refuses the rest of that epoch, so that no message overtakes a refused one.
-     * @param held whether the message's key is locked until the receiver sends {@link Over}
+     * @param held whether the message's key is locked until the receiver sends {@link KeyReleased}
      * @param stored whether the sender has the message on disk, so that the receiver must store it
      *     even if it knows no persistent member
      */
@@ -41,7 +41,7 @@ public sealed interface Frame {
             long view,
             boolean held,
             boolean stored,
-            Carried message)
+            ForwardedMessage message)
             implements Frame {}
 
     /** The result of a request. */
@@ -73,12 +73,12 @@ public sealed interface Frame {
      *
      * @param message the message's identity
      */
-    record Over(String group, long message) implements Frame {}
+    record KeyReleased(String group, long message) implements Frame {}
 
     /** A credit update for members of the sender whose credit the receiver underestimates. */
-    record Room(List<Free> members) implements Frame {
+    record CreditUpdate(List<Credit> members) implements Frame {
         /** The free credit of one member. */
-        public record Free(String group, String member, long joined, int free) {}
+        public record Credit(String group, String member, long joined, int free) {}
     }
 
     /**
@@ -91,7 +91,13 @@ public sealed interface Frame {
      *     #RETURNED}, or a value between them for a message that was queued at a previous owner
      * @param stored as in {@link Directed}
      */
-    record Lane(long id, String group, long after, long seniority, boolean stored, Carried message)
+    record KeyQueueMessage(
+            long id,
+            String group,
+            long after,
+            long seniority,
+            boolean stored,
+            ForwardedMessage message)
             implements Frame {
         /** The message has not been in a key queue yet. */
         public static final long NEW = 0;
@@ -102,10 +108,10 @@ public sealed interface Frame {
 
     /**
      * Queries the receiver's key locks, because the sender has become the owner of a group's key
-     * queues or is verifying its locks. Answered with {@link LanesHeld} once the receiver has
+     * queues or is verifying its locks. Answered with {@link KeyLockReport} once the receiver has
      * handed over its queued messages, and never while it considers another node the owner.
      */
-    record LanesWanted(String group, long round) implements Frame {}
+    record KeyLockQuery(String group, long round) implements Frame {}
 
     /**
      * Reports the sender's key locks, as messages without payload. May span several frames. An
@@ -114,7 +120,8 @@ public sealed interface Frame {
      *
      * @param adopted how many deliveries with a key lock have migrated to the sender so far
      */
-    record LanesHeld(String group, long round, long adopted, List<Carried> held, boolean last)
+    record KeyLockReport(
+            String group, long round, long adopted, List<ForwardedMessage> held, boolean last)
             implements Frame {}
 
     /** The sender is shutting down and no longer owns key queues. */
@@ -126,14 +133,15 @@ public sealed interface Frame {
      * @param will the seal (fingerprint) of the will that the sender removed from the registry; 0
      *     for none
      */
-    record Take(long id, String clientId, long epoch, boolean discard, long will)
+    record SessionRequest(long id, String clientId, long epoch, boolean discard, long will)
             implements Frame {}
 
     /**
-     * Repeats a {@link Take} that, or whose answer, may have been lost. It is a separate frame type
-     * because an older release would treat a repeated {@code Take} as a new request.
+     * Repeats a {@link SessionRequest} that, or whose answer, may have been lost. It is a separate
+     * frame type because an older release would treat a repeated {@code SessionRequest} as a new
+     * request.
      */
-    record Reminder(Take take) implements Frame {}
+    record RepeatedRequest(SessionRequest take) implements Frame {}
 
     /**
      * The sender has a session that the receiver owns but has not requested. Repeated until {@link
@@ -145,17 +153,17 @@ public sealed interface Frame {
     /**
      * A migrating session, as store records (kind, key and value). May span several frames.
      *
-     * @param id the id of the {@link Take} that it answers
+     * @param id the id of the {@link SessionRequest} that it answers
      * @param willDue whether the will named in the request must be published
      * @param items empty if there is no session; otherwise resent until {@link Moved} arrives
      */
-    record Session(long id, boolean willDue, List<Luggage.Item> items, boolean last)
+    record Session(long id, boolean willDue, List<SnapshotItems.Item> items, boolean last)
             implements Frame {
         public static Session none(long id, boolean willDue) {
             return new Session(id, willDue, List.of(), true);
         }
 
-        /** Answers a {@link Reminder}: the request has arrived and will be answered. */
+        /** Answers a {@link RepeatedRequest}: the request has arrived and will be answered. */
         public static Session later(long id, boolean willDue) {
             return new Session(id, willDue, List.of(), false);
         }
@@ -166,13 +174,13 @@ public sealed interface Frame {
      * after its snapshot. May span several frames. Answered with {@link Moved}, after which the
      * receiver owns the session.
      */
-    record Handover(long id, String clientId, List<Luggage.Item> items, boolean last)
+    record Handover(long id, String clientId, List<SnapshotItems.Item> items, boolean last)
             implements Frame {}
 
     /**
-     * Ends a {@link Take} or a {@link Handover}. The verdict is {@link Verdict#ACCEPTED} if the
-     * sender has taken all of it; {@link Verdict#NOT_OWNER} if the sender took none of it; {@link
-     * Verdict#GONE} if the outcome is unknown.
+     * Ends a {@link SessionRequest} or a {@link Handover}. The verdict is {@link Verdict#ACCEPTED}
+     * if the sender has taken all of it; {@link Verdict#NOT_OWNER} if the sender took none of it;
+     * {@link Verdict#GONE} if the outcome is unknown.
      *
      * @param revision always 0; it keeps its place on the wire
      */
@@ -192,18 +200,21 @@ public sealed interface Frame {
      *
      * @param version orders a topic's changes identically on all nodes; the newest wins
      */
-    record Retained(long id, Carried message, Version version) implements Frame {
+    record Retained(long id, ForwardedMessage message, Version version) implements Frame {
         /** It gets no answer: versions make duplicates harmless, and digests repair losses. */
         private static final long UNANSWERED = 0;
 
         public static Retained of(Message message, Version version, long now) {
-            return new Retained(UNANSWERED, Carried.of(message, now), version);
+            return new Retained(UNANSWERED, ForwardedMessage.of(message, now), version);
         }
 
         public static Retained removal(TopicName topic, Version version) {
             Publish nothing =
                     new Publish(topic, new byte[0], 0, true, false, 0, -1, Publish.NO_PROPERTIES);
-            return new Retained(UNANSWERED, new Carried(nothing, "", 0, Carried.FOREVER), version);
+            return new Retained(
+                    UNANSWERED,
+                    new ForwardedMessage(nothing, "", 0, ForwardedMessage.FOREVER),
+                    version);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.rotamq.core.migration;
 
-import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
+import io.rotamq.core.durable.SnapshotItems;
 import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.lifecycle.SessionLifecycle;
@@ -25,7 +25,7 @@ final class InboundTransfers {
     private final SessionSnapshots snapshots;
     private final ReliableSender sender;
     private final OwnedSessions owned;
-    private final Map<Request, List<Luggage.Item>> incomplete = new HashMap<>();
+    private final Map<Request, List<SnapshotItems.Item>> incomplete = new HashMap<>();
     private boolean closed;
 
     InboundTransfers(

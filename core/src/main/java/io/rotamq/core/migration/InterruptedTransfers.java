@@ -1,6 +1,6 @@
 package io.rotamq.core.migration;
 
-import io.rotamq.core.adoption.Signal;
+import io.rotamq.core.adoption.AdoptionMessage;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.TransferRecord;
 import io.rotamq.core.durable.TransferRecord.Stage;
@@ -95,11 +95,12 @@ final class InterruptedTransfers {
                 && !owner.node().equals(router.peers.self());
     }
 
-    /** An answer to {@link Signal#TRANSFER_QUERY}, which may be for another shard. */
-    void answered(String from, Signal answer) {
+    /** An answer to {@link AdoptionMessage#TRANSFER_QUERY}, which may be for another shard. */
+    void answered(String from, AdoptionMessage answer) {
         if (!open.isEmpty()) {
             answers.put(
-                    new Request(from, answer.number()), answer.type() == Signal.TRANSFER_COMMITTED);
+                    new Request(from, answer.number()),
+                    answer.type() == AdoptionMessage.TRANSFER_COMMITTED);
         }
     }
 
@@ -122,7 +123,7 @@ final class InterruptedTransfers {
             return;
         }
         for (TransferRecord each : unanswered) {
-            new Signal(Signal.TRANSFER_QUERY, each.request(), entry.clientId())
+            new AdoptionMessage(AdoptionMessage.TRANSFER_QUERY, each.request(), entry.clientId())
                     .send(router.cluster.channels(), each.node());
         }
         loop.schedule(RETRY_MILLIS, () -> askReceivers(entry, sent));

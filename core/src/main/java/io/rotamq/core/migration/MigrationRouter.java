@@ -201,7 +201,7 @@ public final class MigrationRouter {
         }
     }
 
-    private void take(String from, Frame.Take take) {
+    private void take(String from, Frame.SessionRequest take) {
         if (fetchRequests.isNew(new Request(from, take.id()), peers::send)
                 && !onShardOf(take.clientId(), shard -> shard.take(from, take))) {
             findEnded(from, take, 0);
@@ -209,7 +209,7 @@ public final class MigrationRouter {
     }
 
     /** A session that has ended has left the directory, so the shards are asked in turn. */
-    private void findEnded(String from, Frame.Take take, int index) {
+    private void findEnded(String from, Frame.SessionRequest take, int index) {
         onShard(
                 index,
                 shard -> {
@@ -234,8 +234,8 @@ public final class MigrationRouter {
         @Override
         public void received(String from, Frame frame) {
             switch (frame) {
-                case Frame.Take take -> take(from, take);
-                case Frame.Reminder(var take) -> take(from, take);
+                case Frame.SessionRequest take -> take(from, take);
+                case Frame.RepeatedRequest(var take) -> take(from, take);
                 case Frame.Unclaimed query -> unclaimed(from, query);
                 case Frame.Session chunk ->
                         onShard(

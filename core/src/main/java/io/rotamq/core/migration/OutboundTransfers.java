@@ -1,6 +1,6 @@
 package io.rotamq.core.migration;
 
-import io.rotamq.core.adoption.Signal;
+import io.rotamq.core.adoption.AdoptionMessage;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.lifecycle.SessionEntry;
@@ -62,7 +62,7 @@ final class OutboundTransfers {
     }
 
     /** Whether the request belongs to the migration that the registry shows. */
-    boolean isCurrent(String from, Frame.Take take) {
+    boolean isCurrent(String from, Frame.SessionRequest take) {
         SessionOwners.Known owner = router.owners.owner(take.clientId());
         SessionOwners.Move move = owner == null ? null : owner.move();
         return owner != null
@@ -72,7 +72,7 @@ final class OutboundTransfers {
                 && take.epoch() > move.after();
     }
 
-    void send(SessionEntry entry, String from, Frame.Take take) {
+    void send(SessionEntry entry, String from, Frame.SessionRequest take) {
         entry.superseded(true);
         sessions.suspend(entry);
         if (entry.registration() instanceof Ownership ownership) {
@@ -169,7 +169,7 @@ final class OutboundTransfers {
         List<String> successors = router.cluster.membership().successors();
         if (!successors.isEmpty() && !entry.isSuperseded()) {
             int preferred = successors.indexOf(RendezvousHash.owner(entry.clientId(), successors));
-            new Signal(Signal.FETCH_SESSION, 0, entry.clientId())
+            new AdoptionMessage(AdoptionMessage.FETCH_SESSION, 0, entry.clientId())
                     .send(
                             router.cluster.channels(),
                             successors.get((preferred + attempt) % successors.size()));
@@ -178,7 +178,7 @@ final class OutboundTransfers {
     }
 
     /** Replies that there is no session here for the requester. */
-    void deny(String from, Frame.Take take) {
+    void deny(String from, Frame.SessionRequest take) {
         boolean willDue = router.owners.dueWills().take(take.will());
         Runnable reply =
                 () -> {

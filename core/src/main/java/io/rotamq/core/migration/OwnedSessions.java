@@ -202,7 +202,7 @@ final class OwnedSessions implements ClusterSessions {
     }
 
     /** Applies {@link Ownership#superseded} to a session that has ended here. */
-    void supersedeEnded(Frame.Take take) {
+    void supersedeEnded(Frame.SessionRequest take) {
         Ownership ownership = ending.get(take.clientId());
         if (ownership != null) {
             ownership.superseded(take);

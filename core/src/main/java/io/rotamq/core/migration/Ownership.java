@@ -193,7 +193,7 @@ final class Ownership implements Registration {
      * Another node asks for the session. A due will that was not in the record which it overwrote
      * is published now, so that it precedes the client's return even if the registry is slow here.
      */
-    void superseded(Frame.Take take) {
+    void superseded(Frame.SessionRequest take) {
         boolean presumedDead = take.will() == SessionFetcher.WILL_PUBLISHED;
         if (epoch > take.epoch() || !(presumedDead || SessionFetcher.showsRecordedWill(take))) {
             return;

@@ -1,7 +1,7 @@
 package io.rotamq.core.migration;
 
-import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.SessionSnapshot;
+import io.rotamq.core.durable.SnapshotItems;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.loop.Timers.Timer;
 import io.rotamq.core.migration.request.Request;
@@ -42,7 +42,7 @@ final class ReliableSender {
 
     /** Builds the frame for one chunk. */
     interface Framing {
-        Frame wrap(List<Luggage.Item> items, boolean last);
+        Frame wrap(List<SnapshotItems.Item> items, boolean last);
     }
 
     /** Sends a frame once, as soon as the link accepts it. */
@@ -153,11 +153,11 @@ final class ReliableSender {
 
     private static List<Frame> frames(SessionSnapshot snapshot, Framing framing) {
         List<Frame> frames = new ArrayList<>();
-        List<Luggage.Item> chunk = new ArrayList<>();
+        List<SnapshotItems.Item> chunk = new ArrayList<>();
         int size = 0;
-        List<Luggage.Item> items = snapshot.items();
+        List<SnapshotItems.Item> items = snapshot.items();
         int left = items.size();
-        for (Luggage.Item item : items) {
+        for (SnapshotItems.Item item : items) {
             if (size >= (--left > 0 ? CHUNK_BYTES : LAST_CHUNK_BYTES)) {
                 frames.add(framing.wrap(chunk, false));
                 chunk = new ArrayList<>();

@@ -1,7 +1,7 @@
 package io.rotamq.core.migration;
 
-import io.rotamq.core.durable.Luggage;
 import io.rotamq.core.durable.SessionSnapshot;
+import io.rotamq.core.durable.SnapshotItems;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.loop.Timers.Timer;
 import io.rotamq.core.migration.PendingAcquisitions.FetchMode;
@@ -88,8 +88,8 @@ final class SessionFetcher {
             Found found,
             Runnable failed) {
         boolean offline = mode == FetchMode.OFFLINE;
-        Frame.Take takeFrame =
-                new Frame.Take(
+        Frame.SessionRequest takeFrame =
+                new Frame.SessionRequest(
                         loop.request(),
                         clientId,
                         ownership.epoch(),
@@ -111,7 +111,7 @@ final class SessionFetcher {
     }
 
     /** Whether a request says which will the owner had last recorded, if any. */
-    static boolean showsRecordedWill(Frame.Take take) {
+    static boolean showsRecordedWill(Frame.SessionRequest take) {
         return take.will() == 0 || (take.will() & 1) == 1;
     }
 
@@ -148,7 +148,7 @@ final class SessionFetcher {
     private final class Fetch {
         private final OwnerRecord before;
         private final Ownership ownership;
-        private final Frame.Take takeFrame;
+        private final Frame.SessionRequest takeFrame;
         private final Found found;
 
         /** Null unless the node has a stored session. */
@@ -157,7 +157,7 @@ final class SessionFetcher {
         private final long process;
         private final Request request;
         private final long begun = loop.now();
-        private final List<Luggage.Item> items = new ArrayList<>();
+        private final List<SnapshotItems.Item> items = new ArrayList<>();
         private @Nullable Timer timer;
         private long looked = begun;
 
@@ -175,7 +175,7 @@ final class SessionFetcher {
         Fetch(
                 OwnerRecord before,
                 Ownership ownership,
-                Frame.Take takeFrame,
+                Frame.SessionRequest takeFrame,
                 Found found,
                 @Nullable Runnable failed) {
             this.failed = failed;
@@ -223,7 +223,7 @@ final class SessionFetcher {
 
         private void ask(long now) {
             if (others.send(
-                    request.node(), requested ? new Frame.Reminder(takeFrame) : takeFrame)) {
+                    request.node(), requested ? new Frame.RepeatedRequest(takeFrame) : takeFrame)) {
                 if (!requested) {
                     alive = Math.max(alive, now + RECONNECT_MILLIS - timeout);
                 }

@@ -79,7 +79,7 @@ public final class SessionMigration {
     }
 
     /** Another node has become a session's owner and asks for its state. */
-    void take(String from, Frame.Take take) {
+    void take(String from, Frame.SessionRequest take) {
         SessionEntry entry = sessions.find(take.clientId());
         if (entry != null
                 && entry.registration() instanceof Ownership ownership
@@ -93,14 +93,14 @@ public final class SessionMigration {
         answer(from, take);
     }
 
-    private boolean isAheadOfWatch(Frame.Take take) {
+    private boolean isAheadOfWatch(Frame.SessionRequest take) {
         SessionOwners.Known owner = router.owners.owner(take.clientId());
         return owner == null
                 ? !router.peers.hasApplied(take.epoch())
                 : owner.epoch() < take.epoch();
     }
 
-    private void answer(String from, Frame.Take take) {
+    private void answer(String from, Frame.SessionRequest take) {
         String clientId = take.clientId();
         Ownership ownership = owned.get(clientId);
         boolean newer = ownership != null && ownership.epoch() > take.epoch();
@@ -125,7 +125,8 @@ public final class SessionMigration {
     }
 
     /** The requester begins another session, so the local one ends, if there is any. */
-    private void end(@Nullable SessionEntry entry, String from, Frame.Take take, boolean discard) {
+    private void end(
+            @Nullable SessionEntry entry, String from, Frame.SessionRequest take, boolean discard) {
         if (entry != null && discard) {
             sessions.discard(entry);
         } else if (entry != null) {
@@ -138,7 +139,7 @@ public final class SessionMigration {
     }
 
     /** False if the requester did not know the session to be stored, and owns it outright. */
-    private boolean takeStored(SessionEntry entry, String from, Frame.Take take) {
+    private boolean takeStored(SessionEntry entry, String from, Frame.SessionRequest take) {
         SessionOwners.Known owner = router.owners.owner(take.clientId());
         if (isAheadOfWatch(take)) {
             awaitWatch(from, take);
@@ -162,7 +163,7 @@ public final class SessionMigration {
     /**
      * A request has overtaken the registry's watch: retries at the next change, or after a pause.
      */
-    private void awaitWatch(String from, Frame.Take take) {
+    private void awaitWatch(String from, Frame.SessionRequest take) {
         AtomicBoolean retried = new AtomicBoolean();
         int wipes = router.owners.wipes();
         Runnable retry =

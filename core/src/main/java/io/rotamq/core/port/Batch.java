@@ -111,27 +111,27 @@ public final class Batch {
     }
 
     public Batch u8(int value) {
-        room(1);
+        reserve(1);
         bytes[size++] = (byte) value;
         return this;
     }
 
     public Batch u16(int value) {
-        room(Short.BYTES);
+        reserve(Short.BYTES);
         SHORT.set(bytes, size, (short) value);
         size += Short.BYTES;
         return this;
     }
 
     public Batch u32(int value) {
-        room(Integer.BYTES);
+        reserve(Integer.BYTES);
         INT.set(bytes, size, value);
         size += Integer.BYTES;
         return this;
     }
 
     public Batch u64(long value) {
-        room(Long.BYTES);
+        reserve(Long.BYTES);
         LONG.set(bytes, size, value);
         size += Long.BYTES;
         return this;
@@ -139,7 +139,7 @@ public final class Batch {
 
     /** Seven bits per byte, lowest first. Compact for small numbers, but does not sort. */
     public Batch varint(long value) {
-        room(10);
+        reserve(10);
         long rest = value;
         while ((rest & ~0x7fL) != 0) {
             bytes[size++] = (byte) (rest | 0x80);
@@ -154,7 +154,7 @@ public final class Batch {
     }
 
     public Batch bytes(byte[] source, int offset, int length) {
-        room(length);
+        reserve(length);
         System.arraycopy(source, offset, bytes, size, length);
         size += length;
         return this;
@@ -283,7 +283,7 @@ public final class Batch {
         }
     }
 
-    private void room(int length) {
+    private void reserve(int length) {
         if (part == NONE) {
             throw new IllegalStateException("no entry is being written");
         }

@@ -22,7 +22,7 @@ public record GroupSettings(
     /** The settings for these options, of which the operator has set the {@code fixed} limits. */
     public static GroupSettings of(String rule, GroupOptions options, Set<BacklogLimit> fixed) {
         BacklogLimits backlog = BacklogLimits.of(options, fixed);
-        boolean autoLane = options.get(GroupOption.MAX_LANE_MESSAGES).isAuto();
+        boolean autoKeyQueue = options.get(GroupOption.MAX_LANE_MESSAGES).isAuto();
         return new GroupSettings(
                 rule,
                 new Choice(
@@ -34,7 +34,7 @@ public record GroupSettings(
                 options.get(GroupOption.MAX_MEMBERS),
                 options.with(
                                 GroupOption.MAX_LANE_MESSAGES,
-                                new OrAuto<>(backlog.maximumLaneMessages(), autoLane))
+                                new OrAuto<>(backlog.maximumKeyQueueMessages(), autoKeyQueue))
                         .with(GroupOption.HIGH_WATER, backlog.highWater()));
     }
 
@@ -147,7 +147,7 @@ public record GroupSettings(
      *
      * @param maximumMessages in the whole group
      * @param maximumBytes in the whole group
-     * @param maximumLaneMessages in the queue of one routing key
+     * @param maximumKeyQueueMessages in the queue of one routing key
      * @param highWater the backlog size at which {@code SLOW} starts withholding acknowledgements
      * @param slowLimit milliseconds after which {@code SLOW} becomes {@code DROP_OLDEST}
      * @param fixed the limits that the operator has set, which also hold for a backlog on disk
@@ -156,7 +156,7 @@ public record GroupSettings(
             Overflow overflow,
             int maximumMessages,
             long maximumBytes,
-            int maximumLaneMessages,
+            int maximumKeyQueueMessages,
             int highWater,
             long slowLimit,
             Set<BacklogLimit> fixed) {

@@ -1,7 +1,7 @@
 package io.rotamq.core.registry;
 
 import io.rotamq.core.choice.ClientChoice;
-import io.rotamq.core.choice.Enrollment;
+import io.rotamq.core.choice.JoinTerms;
 import io.rotamq.mqtt.Publish;
 import java.util.List;
 
@@ -26,7 +26,7 @@ public record MemberRecord(
         long maximumPacketSize,
         List<String> keys,
         int identifier,
-        Enrollment enrollment) {
+        JoinTerms terms) {
     /** Assumed for a record without the field. */
     private static final int LARGEST_IDENTIFIER = 268_435_455;
 
@@ -48,7 +48,7 @@ public record MemberRecord(
                 maximumPacketSize,
                 keys,
                 LARGEST_IDENTIFIER,
-                Enrollment.NONE);
+                JoinTerms.NONE);
     }
 
     public static MemberRecord parse(String text) {
@@ -63,7 +63,7 @@ public record MemberRecord(
                 fields.number("largest", Long.MAX_VALUE),
                 keys.isEmpty() ? List.of() : List.of(keys.split("\n", -1)),
                 (int) fields.number("identifier", LARGEST_IDENTIFIER),
-                Enrollment.of(
+                JoinTerms.of(
                         ClientChoice.parse(fields.text("choice", "")),
                         fields.number("tentative", 0) != 0));
     }
@@ -104,10 +104,10 @@ public record MemberRecord(
         if (!keys.isEmpty()) {
             fields.with("keys", String.join("\n", keys));
         }
-        ClientChoice choice = enrollment.choice();
+        ClientChoice choice = terms.choice();
         if (choice != null) {
             fields.with("choice", choice.toString());
         }
-        return (enrollment.tentative() ? fields.with("tentative", 1) : fields).toString();
+        return (terms.tentative() ? fields.with("tentative", 1) : fields).toString();
     }
 }

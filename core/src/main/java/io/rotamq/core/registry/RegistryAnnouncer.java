@@ -210,7 +210,7 @@ public final class RegistryAnnouncer implements Announcer {
                 attachment == null ? Long.MAX_VALUE : attachment.maximumPacketSize(),
                 member.keys().globs(),
                 identifiers.length == 0 ? 0 : identifiers[0],
-                member.grant().enrollment());
+                member.grant().terms());
     }
 
     private AnnouncedRecord recordFor(RegistryKey key) {

@@ -205,10 +205,10 @@ public final class AckHandler {
                 session.outbox.sender.drop(DropReason.NEGATIVE_ACK, member, delivery.message);
             }
             if (member != null) {
-                member.tally().countRefused();
+                member.counters().countRefused();
             }
         } else if (member != null) {
-            member.tally().countAcknowledged();
+            member.counters().countAcknowledged();
         }
     }
 }

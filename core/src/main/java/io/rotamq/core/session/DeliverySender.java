@@ -146,7 +146,7 @@ final class DeliverySender {
             return;
         }
         if (member != null) {
-            member.tally().countDelivered();
+            member.counters().countDelivered();
         }
         if (!replayed) {
             recordLatency(next.message());
@@ -171,7 +171,7 @@ final class DeliverySender {
                 || dropReason(to, message, grant) != null) {
             return false;
         }
-        member.tally().countDelivered();
+        member.counters().countDelivered();
         recordLatency(message);
         InflightDelivery delivery =
                 new InflightDelivery(

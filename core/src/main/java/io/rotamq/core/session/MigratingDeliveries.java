@@ -1,11 +1,11 @@
 package io.rotamq.core.session;
 
 import io.rotamq.core.durable.DeliveryRecord;
+import io.rotamq.core.durable.EarlierOwners;
 import io.rotamq.core.durable.Receipts;
 import io.rotamq.core.durable.SegmentRecord;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.durable.WaitRecord;
-import io.rotamq.core.durable.Waiting;
 import io.rotamq.core.migration.snapshot.HeldMessages;
 import io.rotamq.core.migration.snapshot.SnapshotBuilder;
 import io.rotamq.core.port.Batch;
@@ -153,10 +153,10 @@ final class MigratingDeliveries {
     }
 
     /** The wait for earlier owners, as the next owner or a restart continues it. */
-    Waiting waiting() {
+    EarlierOwners waiting() {
         HeldMessages held = session.outbox.held;
         if (held == null) {
-            return Waiting.NONE;
+            return EarlierOwners.NONE;
         }
         List<QueuedDelivery> plain = queue.select(each -> each.member() == null);
         return held.handOn(plain.stream().map(QueuedDelivery::message).toList(), port.now());

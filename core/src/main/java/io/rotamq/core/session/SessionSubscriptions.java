@@ -156,7 +156,7 @@ final class SessionSubscriptions {
                                 record.generation())
                         .withExplicitSettlement(options.explicitSettlement())
                         .withJobDetails(options.jobDetails())
-                        .withEnrollment(options.enrollment());
+                        .withEnrollment(options.terms());
         SubscriptionFilter filter = record.filter();
         KeyFilter keys = KeyFilter.of(record.keys());
         Subscription before = get(filter);

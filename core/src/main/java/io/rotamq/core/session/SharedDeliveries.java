@@ -53,7 +53,7 @@ final class SharedDeliveries {
 
     /** Until now the message counted twice or in vain, which may have kept another waiting. */
     private static void endReservation(Session session, Member member) {
-        if (member.limit().endReservation() && member.limit().room() > 0) {
+        if (member.limit().endReservation() && member.limit().credit() > 0) {
             session.groups.creditAvailable();
         }
     }

@@ -54,7 +54,7 @@ public final class SourceDeliveries {
             settle(epoch, listener, Outcome.TOO_LARGE);
             return;
         }
-        member.tally().countDelivered();
+        member.counters().countDelivered();
         QueuedDelivery queued = new QueuedDelivery(message, grant, null, null, null);
         InflightDelivery delivery =
                 new InflightDelivery(queued, null, state.inflight.nextId(), false);

@@ -40,7 +40,7 @@ public record Subscription(
         return record(
                 sessionId,
                 filter,
-                grant.withEnrollment(grant.enrollment().confirmed()),
+                grant.withEnrollment(grant.terms().confirmed()),
                 since,
                 member == null ? KeyFilter.ALL_KEYS : member.keys());
     }
@@ -54,7 +54,7 @@ public record Subscription(
                         grant.retainAsPublished(),
                         grant.explicitSettlement(),
                         grant.jobDetails(),
-                        grant.enrollment());
+                        grant.terms());
         int[] identifiers = grant.identifiers();
         return new SubscriptionRecord(
                 sessionId,

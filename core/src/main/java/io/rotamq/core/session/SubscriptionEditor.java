@@ -1,6 +1,6 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.choice.Enrollment;
+import io.rotamq.core.choice.JoinTerms;
 import io.rotamq.core.index.Replay;
 import io.rotamq.core.retained.RetainedReplay;
 import io.rotamq.core.route.Routes;
@@ -61,7 +61,7 @@ public final class SubscriptionEditor {
             int identifier,
             KeyFilter keys,
             boolean explicitSettlement,
-            Enrollment enrollment) {
+            JoinTerms terms) {
         boolean explicitByConnect = filter.isShared() && outbox.sender.explicit != null;
         Grant grant =
                 Grant.of(
@@ -72,7 +72,7 @@ public final class SubscriptionEditor {
                                 routes.nextGeneration())
                         .withExplicitSettlement(explicitSettlement || explicitByConnect)
                         .withJobDetails(jobDetails)
-                        .withEnrollment(enrollment);
+                        .withEnrollment(terms);
 
         state.deniedGroup &= !filter.isShared();
         return state.execute(SessionCommands.subscribe(state, filter, grant, keys));
@@ -96,10 +96,10 @@ public final class SubscriptionEditor {
      * Stores the group type and key that a shared subscription chose, and whether it is still
      * tentative. Its subscription options and its join time stay as they are.
      */
-    public void updateEnrollment(SubscriptionFilter filter, Enrollment enrollment) {
+    public void updateEnrollment(SubscriptionFilter filter, JoinTerms terms) {
         Subscription old = Objects.requireNonNull(state.subscriptions.get(filter));
-        if (!old.grant().enrollment().equals(enrollment)) {
-            Grant grant = old.grant().withEnrollment(enrollment);
+        if (!old.grant().terms().equals(terms)) {
+            Grant grant = old.grant().withEnrollment(terms);
             KeyFilter keys = Objects.requireNonNull(old.member()).keys();
             state.execute(
                     new SessionChange.SubscriptionAdded(

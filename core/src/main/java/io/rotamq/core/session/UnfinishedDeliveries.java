@@ -234,7 +234,7 @@ final class UnfinishedDeliveries {
     void removeTaken(InflightDelivery delivery) {
         state.execute(new SessionChange.Finished(delivery, Disposition.REASSIGNED));
         if (delivery.member != null) {
-            delivery.member.tally().countRedispatched();
+            delivery.member.counters().countRedispatched();
         }
     }
 
@@ -299,7 +299,7 @@ final class UnfinishedDeliveries {
 
     /** Returns a message that reached a member which can no longer take it. */
     void returnToGroup(Member member, QueuedDelivery queued) {
-        member.tally().countRedispatched();
+        member.counters().countRedispatched();
         MessageStore messageStore = port.messageStore();
         if (messageStore != null) {
             messageStore.toBacklog(queued.ref());
@@ -359,7 +359,7 @@ final class UnfinishedDeliveries {
         void add(Member member, BacklogEntry entry) {
             // An offered delivery is counted when it is taken: the member may still resume it.
             if (entry.offer() == null) {
-                member.tally().countRedispatched();
+                member.counters().countRedispatched();
             }
             byGroup.computeIfAbsent(member.group(), group -> new ArrayList<>()).add(entry);
         }

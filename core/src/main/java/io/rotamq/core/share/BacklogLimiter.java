@@ -124,7 +124,7 @@ final class BacklogLimiter {
         }
         int size = queue.size();
         if (limits.overflow() == Overflow.REJECT_NEW) {
-            if (size >= limits.maximumLaneMessages()) {
+            if (size >= limits.maximumKeyQueueMessages()) {
                 backpressureOf(group, queue).refuse();
             }
             return;
@@ -147,7 +147,7 @@ final class BacklogLimiter {
     private static int lowWater(Group group) {
         BacklogLimits limits = group.backlog.policy().settings().backlog();
         return limits.overflow() == Overflow.REJECT_NEW
-                ? limits.maximumLaneMessages() - 1
+                ? limits.maximumKeyQueueMessages() - 1
                 : group.watermarks.keyLow(limits);
     }
 

@@ -391,7 +391,7 @@ public final class Group implements LogSubject {
         Roster members = roster;
         for (int i = 0; i < members.rotationSize(); i++) {
             Member member = Member.of(members.inRotation(i));
-            if (member.room() > 0 && member.waitingQueues() == 0 && member.grant().qos() > 0) {
+            if (member.credit() > 0 && member.waitingQueues() == 0 && member.grant().qos() > 0) {
                 return true;
             }
         }
@@ -451,7 +451,7 @@ public final class Group implements LogSubject {
     }
 
     /** The counts of present and former members, which never decrease; any thread. */
-    public Tally.Counts totals() {
+    public DeliveryCounters.Counts totals() {
         return members.totals();
     }
 

@@ -2,7 +2,7 @@ package io.rotamq.core.share;
 
 import io.rotamq.core.choice.CarriedChoices;
 import io.rotamq.core.choice.ClientChoice;
-import io.rotamq.core.choice.Enrollment;
+import io.rotamq.core.choice.JoinTerms;
 import io.rotamq.core.choice.OperatorRules;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.strategy.Grant;
@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupMembers {
     /** The sum of the counters of all members that have left. */
-    final AtomicReference<Tally.Counts> formerCounts = new AtomicReference<>(Tally.Counts.NONE);
+    final AtomicReference<DeliveryCounters.Counts> formerCounts =
+            new AtomicReference<>(DeliveryCounters.Counts.NONE);
 
     private final Group group;
 
@@ -68,7 +69,7 @@ public final class GroupMembers {
     /**
      * Precedes the new roster, so that a member gets no message under another type than its own.
      */
-    private void carry(Enrollment before, Enrollment after) {
+    private void carry(JoinTerms before, JoinTerms after) {
         ClientChoice old = choice();
         choices.add(after);
         choices.remove(before);
@@ -130,7 +131,7 @@ public final class GroupMembers {
             if (member.recipient().isDurable()) {
                 durable.incrementAndGet();
             }
-            carry(Enrollment.NONE, member.grant().enrollment());
+            carry(JoinTerms.NONE, member.grant().terms());
             group.replaceRoster(group.roster().with(member));
         }
     }
@@ -153,7 +154,7 @@ public final class GroupMembers {
             if (group.endIfEmpty()) {
                 return true;
             }
-            carry(member.grant().enrollment(), Enrollment.NONE);
+            carry(member.grant().terms(), JoinTerms.NONE);
             return false;
         }
     }
@@ -176,7 +177,7 @@ public final class GroupMembers {
     public void resubscribe(Member member, Grant grant, KeyFilter keys) {
         synchronized (group) {
             boolean wasTentative = member.isTentative();
-            carry(member.grant().enrollment(), grant.enrollment());
+            carry(member.grant().terms(), grant.terms());
             member.grant(grant);
             member.keys(keys);
             Roster roster = group.roster();
@@ -184,11 +185,11 @@ public final class GroupMembers {
         }
     }
 
-    Tally.Counts totals() {
+    DeliveryCounters.Counts totals() {
         synchronized (group) {
-            Tally.Counts sum = Objects.requireNonNull(formerCounts.get());
+            DeliveryCounters.Counts sum = Objects.requireNonNull(formerCounts.get());
             for (int i = 0; i < group.roster().size(); i++) {
-                sum = sum.plus(Member.of(group.roster().member(i)).tally().counts());
+                sum = sum.plus(Member.of(group.roster().member(i)).counters().counts());
             }
             return sum;
         }

@@ -65,7 +65,7 @@ final class GroupQuota {
         boolean fixed = limits.fixed().contains(BacklogLimit.KEY_MESSAGES);
         return (int)
                 SpillPolicy.limit(
-                        limits.maximumLaneMessages(),
+                        limits.maximumKeyQueueMessages(),
                         fixed,
                         diskLimit == 0 ? 0 : maximumMessages(limits));
     }

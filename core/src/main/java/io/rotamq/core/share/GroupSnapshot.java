@@ -140,7 +140,7 @@ public record GroupSnapshot(
             boolean keepsTurn,
             List<String> keyFilters,
             @Nullable ConnectionSnapshot connection,
-            Tally.Counts counts,
+            DeliveryCounters.Counts counts,
             Work work) {}
 
     /**
@@ -164,8 +164,8 @@ public record GroupSnapshot(
     }
 
     /** The counts of all members together. */
-    public Tally.Counts counts() {
-        Tally.Counts sum = Tally.Counts.NONE;
+    public DeliveryCounters.Counts counts() {
+        DeliveryCounters.Counts sum = DeliveryCounters.Counts.NONE;
         for (MemberSnapshot member : members) {
             sum = sum.plus(member.counts());
         }
@@ -282,7 +282,7 @@ public record GroupSnapshot(
                 member.queuesWhileOffline(),
                 member.keys().globs(),
                 details == null ? null : connection(member, details),
-                member.tally().counts(),
+                member.counters().counts(),
                 work(member, passive));
     }
 
@@ -292,7 +292,7 @@ public record GroupSnapshot(
         ConsumerLoad consumer = member.consumer();
         int size =
                 consumer == null ? member.limit().within(details.window()) : consumer.windowSize();
-        int occupied = size - Math.min(window.free(), member.limit().room());
+        int occupied = size - Math.min(window.free(), member.limit().credit());
         return new ConnectionSnapshot(
                 details.remoteAddress(),
                 size,

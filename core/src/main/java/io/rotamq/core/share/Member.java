@@ -24,7 +24,7 @@ public final class Member extends Candidate {
 
     private final Group group;
     private final boolean replaceableId;
-    private final Tally tally = new Tally();
+    private final DeliveryCounters counters = new DeliveryCounters();
     private final JobTimes jobTimes = new JobTimes();
     private volatile @Nullable ConsumerLoad consumer;
     private volatile boolean left;
@@ -55,8 +55,8 @@ public final class Member extends Candidate {
     }
 
     /** Counts for operators; written by the shard of the session. */
-    public Tally tally() {
-        return tally;
+    public DeliveryCounters counters() {
+        return counters;
     }
 
     /** How long its jobs take; written by the shard of the session. */
@@ -135,7 +135,7 @@ public final class Member extends Candidate {
 
     void leave() {
         left = true;
-        tally.transferTo(group.members().formerCounts);
+        counters.transferTo(group.members().formerCounts);
     }
 
     @Override

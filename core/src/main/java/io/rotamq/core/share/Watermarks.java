@@ -100,7 +100,7 @@ final class Watermarks {
      * mark.
      */
     private static int usualKeyHigh(BacklogLimits limits) {
-        return Math.max(1, Math.min(limits.highWater(), limits.maximumLaneMessages()) / 2);
+        return Math.max(1, Math.min(limits.highWater(), limits.maximumKeyQueueMessages()) / 2);
     }
 
     boolean isFarFromLimits() {

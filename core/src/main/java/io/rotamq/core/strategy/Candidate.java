@@ -67,12 +67,12 @@ public abstract class Candidate implements Ranked {
     /** Like {@link #claim}, but takes no credit. */
     final long peek() {
         long answer = window.peek();
-        return answer >= 0 && limit.room() == 0 ? Window.FULL : answer;
+        return answer >= 0 && limit.credit() == 0 ? Window.FULL : answer;
     }
 
-    /** {@link Window#room} within the group's limit. */
-    public final int room() {
-        return Math.min(window.room(), limit.room());
+    /** {@link Window#credit} within the group's limit. */
+    public final int credit() {
+        return Math.min(window.credit(), limit.credit());
     }
 
     public final Grant grant() {
@@ -137,7 +137,7 @@ public abstract class Candidate implements Ranked {
 
     /** Whether it may yet lose a race for its place, and gets no messages until that is decided. */
     public final boolean isTentative() {
-        return grant.enrollment().tentative();
+        return grant.terms().tentative();
     }
 
     final boolean isInRotation() {

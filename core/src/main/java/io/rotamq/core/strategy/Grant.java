@@ -1,6 +1,6 @@
 package io.rotamq.core.strategy;
 
-import io.rotamq.core.choice.Enrollment;
+import io.rotamq.core.choice.JoinTerms;
 
 /**
  * The granted subscription options that apply to a delivery: those of one subscription, or of a
@@ -13,7 +13,7 @@ import io.rotamq.core.choice.Enrollment;
  * @param explicitSettlement whether a member of a durable group has asked to settle its jobs by
  *     publishing
  * @param jobDetails whether it has asked for the id, time and publisher of its jobs
- * @param enrollment of a group's member
+ * @param terms of a group's member
  */
 public record Grant(
         int qos,
@@ -23,7 +23,7 @@ public record Grant(
         long[] generations,
         boolean explicitSettlement,
         boolean jobDetails,
-        Enrollment enrollment) {
+        JoinTerms terms) {
     private static final int[] NO_IDENTIFIERS = {};
 
     public Grant(
@@ -40,7 +40,7 @@ public record Grant(
                 generations,
                 false,
                 false,
-                Enrollment.NONE);
+                JoinTerms.NONE);
     }
 
     public Grant withExplicitSettlement(boolean value) {
@@ -54,7 +54,7 @@ public record Grant(
                         generations,
                         value,
                         jobDetails,
-                        enrollment);
+                        terms);
     }
 
     public Grant withJobDetails(boolean value) {
@@ -68,11 +68,11 @@ public record Grant(
                         generations,
                         explicitSettlement,
                         value,
-                        enrollment);
+                        terms);
     }
 
-    public Grant withEnrollment(Enrollment value) {
-        return value.equals(enrollment)
+    public Grant withEnrollment(JoinTerms value) {
+        return value.equals(terms)
                 ? this
                 : new Grant(
                         qos,

@@ -40,11 +40,11 @@ final class LeastInflight implements Strategy {
         long word = state.getOpaque();
         int cursor = (int) word & INDEX_MASK;
         int index = cursor < size ? cursor : 0;
-        int room = room(roster, index);
-        if (room > 0 && room >= word >>> 2 * INDEX_BITS) {
-            state.setOpaque(word(room, index, index + 1));
+        int credit = credit(roster, index);
+        if (credit > 0 && credit >= word >>> 2 * INDEX_BITS) {
+            state.setOpaque(word(credit, index, index + 1));
         } else {
-            index = mostCredit(roster, index, room, (int) (word >>> INDEX_BITS) & INDEX_MASK);
+            index = mostCredit(roster, index, credit, (int) (word >>> INDEX_BITS) & INDEX_MASK);
         }
         Candidate member = roster.inRotation(index);
         return attempt.tryMember(member) ? member : tryOthers(roster, index, attempt);
@@ -53,45 +53,45 @@ final class LeastInflight implements Strategy {
     /**
      * The member with the most credit among the next few from {@code start} and the remembered one.
      */
-    private int mostCredit(Roster roster, int start, int roomAtStart, int remembered) {
+    private int mostCredit(Roster roster, int start, int creditAtStart, int remembered) {
         int size = roster.rotationSize();
         int chosen = start;
-        int most = roomAtStart;
+        int most = creditAtStart;
         int second = start;
         int runnerUp = -1;
         int at = start;
         for (int i = Math.min(size, SAMPLE_SIZE); i > 1; i--) {
             at = at + 1 < size ? at + 1 : 0;
-            int room = room(roster, at);
-            if (room > most) {
+            int credit = credit(roster, at);
+            if (credit > most) {
                 second = chosen;
                 runnerUp = most;
                 chosen = at;
-                most = room;
-            } else if (room > runnerUp) {
+                most = credit;
+            } else if (credit > runnerUp) {
                 second = at;
-                runnerUp = room;
+                runnerUp = credit;
             }
         }
         int cursor = chosen + 1;
-        int room = remembered < size ? room(roster, remembered) : -1;
-        if (room > most) {
+        int credit = remembered < size ? credit(roster, remembered) : -1;
+        if (credit > most) {
             runnerUp = most;
             second = chosen;
             chosen = remembered;
-            most = room;
+            most = credit;
             cursor = at + 1;
         }
         state.setOpaque(word(most, most > runnerUp ? chosen : second, cursor));
         return chosen;
     }
 
-    private static long word(int room, int best, int cursor) {
-        return (long) room << 2 * INDEX_BITS | (long) best << INDEX_BITS | cursor;
+    private static long word(int credit, int best, int cursor) {
+        return (long) credit << 2 * INDEX_BITS | (long) best << INDEX_BITS | cursor;
     }
 
-    private static int room(Roster roster, int index) {
-        return Math.min(roster.inRotation(index).room(), MAXIMUM_CREDIT);
+    private static int credit(Roster roster, int index) {
+        return Math.min(roster.inRotation(index).credit(), MAXIMUM_CREDIT);
     }
 
     /** Tries all other members in rotation order. */

@@ -1,6 +1,6 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.link.Carried;
+import io.rotamq.core.link.ForwardedMessage;
 import io.rotamq.core.link.Frame;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
@@ -50,12 +50,12 @@ public final class Frames {
 
     /** A small one, which can be told from others by its text. */
     public static Frame numbered(String text) {
-        return new Frame.LanesWanted(text, 0);
+        return new Frame.KeyLockQuery(text, 0);
     }
 
     /** The text of such a one; of another what it is. */
     public static String text(Frame frame) {
-        return frame instanceof Frame.LanesWanted wanted ? wanted.group() : describe(frame);
+        return frame instanceof Frame.KeyLockQuery query ? query.group() : describe(frame);
     }
 
     /** A message with a payload of so many bytes for a member of a group. */
@@ -78,7 +78,11 @@ public final class Frames {
                 3,
                 false,
                 false,
-                new Carried(publish, "device-123456", 0x1234_5678_9abc_def0L, Carried.FOREVER));
+                new ForwardedMessage(
+                        publish,
+                        "device-123456",
+                        0x1234_5678_9abc_def0L,
+                        ForwardedMessage.FOREVER));
     }
 
     private Object value(Type type) {
@@ -98,9 +102,10 @@ public final class Frames {
             return bytes();
         } else if (raw == Publish.class) {
             return publish();
-        } else if (raw == Carried.class) {
-            long remaining = random.nextBoolean() ? Carried.FOREVER : random.nextLong(1L << 40);
-            return new Carried(publish(), text(), random.nextLong(), remaining);
+        } else if (raw == ForwardedMessage.class) {
+            long remaining =
+                    random.nextBoolean() ? ForwardedMessage.FOREVER : random.nextLong(1L << 40);
+            return new ForwardedMessage(publish(), text(), random.nextLong(), remaining);
         } else if (raw.isEnum()) {
             return raw.getEnumConstants()[random.nextInt(raw.getEnumConstants().length)];
         }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.choice.ChoiceRequest;
 import io.rotamq.core.choice.ClientChoice;
 import io.rotamq.core.choice.ConsumerType;
-import io.rotamq.core.choice.Enrollment;
+import io.rotamq.core.choice.JoinTerms;
 import io.rotamq.core.connection.GroupAdmission.Accepted;
-import io.rotamq.core.connection.GroupAdmission.Applicant;
 import io.rotamq.core.connection.GroupAdmission.Decision;
+import io.rotamq.core.connection.GroupAdmission.JoinRequest;
 import io.rotamq.core.connection.GroupAdmission.Kind;
 import io.rotamq.core.connection.GroupAdmission.Refused;
 import io.rotamq.core.loop.EventLoop;
@@ -80,14 +80,14 @@ class GroupAdmissionTest {
     /** Two tentative members. */
     private static final class Race {
         private final Routes routes = new Routes(SharingSettings.DEFAULTS, 1, 1);
-        private final Applicant applicant;
+        private final JoinRequest request;
         private final Member earlier;
         private final Member later;
         private int readsUntilConfirmed;
 
         Race(Kind kind, ConsumerType earlierType, ConsumerType laterType) {
-            applicant =
-                    new Applicant(
+            request =
+                    new JoinRequest(
                             GROUP, "later", 1, new ChoiceRequest.Asked(laterType, null), kind);
             earlier = join("earlier", earlierType, 1);
             later = join("later", laterType, 2);
@@ -96,17 +96,17 @@ class GroupAdmissionTest {
         Decision settle() {
             Clock clock = () -> 3;
             EventLoop loop = proxy(EventLoop.class, (_, _, _) -> clock);
-            return new GroupAdmission(routes, loop, null).settle(applicant, later);
+            return new GroupAdmission(routes, loop, null).settle(request, later);
         }
 
         private Member join(String clientId, ConsumerType type, long revision) {
             ClientChoice choice =
-                    applicant.kind() == Kind.PLAIN
+                    request.kind() == Kind.PLAIN
                             ? new ClientChoice(type, null, revision, clientId)
                             : null;
             Grant grant =
                     Grant.of(1, false, false, 0, revision)
-                            .withEnrollment(new Enrollment(choice, true));
+                            .withEnrollment(new JoinTerms(choice, true));
             Member member = routes.join(GROUP, session(clientId), grant, KeyFilter.ALL_KEYS);
             member.joined(revision);
             return member;
@@ -126,7 +126,7 @@ class GroupAdmissionTest {
 
         private void confirmEarlier() {
             Grant grant = earlier.grant();
-            Grant confirmed = grant.withEnrollment(grant.enrollment().confirmed());
+            Grant confirmed = grant.withEnrollment(grant.terms().confirmed());
             earlier.group().members().resubscribe(earlier, confirmed, KeyFilter.ALL_KEYS);
         }
     }

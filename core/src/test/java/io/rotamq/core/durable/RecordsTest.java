@@ -3,7 +3,7 @@ package io.rotamq.core.durable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rotamq.core.choice.Enrollment;
+import io.rotamq.core.choice.JoinTerms;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
@@ -143,7 +143,7 @@ class RecordsTest {
                             BIG,
                             Objects.requireNonNull(SubscriptionFilter.parse(filter)),
                             new SubscriptionRecord.Options(
-                                    2, false, true, false, false, Enrollment.NONE),
+                                    2, false, true, false, false, JoinTerms.NONE),
                             268_435_455,
                             BIG + 2,
                             BIG + 1,

@@ -31,10 +31,10 @@ class SessionSnapshotsTest {
         SessionEntry leaving = entry(here, id);
         NodeInternals.lifecycle(here.shard(leaving.session().shard())).evict(leaving);
         leaving.migrationState(MigrationState.TRANSFERRED);
-        SessionSnapshot luggage =
+        SessionSnapshot sent =
                 NodeInternals.snapshots(here.shard(leaving.session().shard())).snapshot(leaving);
-        SessionSnapshot arrived = SessionSnapshot.of(luggage.items());
-        assertThat(arrived.toString()).isEqualTo(luggage.toString());
+        SessionSnapshot arrived = SessionSnapshot.of(sent.items());
+        assertThat(arrived.toString()).isEqualTo(sent.toString());
         assertThat(NodeInternals.directory(there.node()).claim(id, 1)).isEqualTo(1);
         SessionEntry frozen = NodeInternals.snapshots(there.shard(1)).loadFrozen(arrived, "n1");
         frozen.migrationState(MigrationState.LOCAL);

@@ -81,18 +81,18 @@ class GroupSnapshotTest {
     void addsUpWhatMembersDid() {
         join("a", 9);
         join("b", 9);
-        Tally a = Member.of(group.roster().member(0)).tally();
+        DeliveryCounters a = Member.of(group.roster().member(0)).counters();
         a.countDelivered();
         a.countDelivered();
         a.countAcknowledged();
         a.countRefused();
-        Tally b = Member.of(group.roster().member(1)).tally();
+        DeliveryCounters b = Member.of(group.roster().member(1)).counters();
         b.countDelivered();
         b.countRedispatched();
 
         assertThat(group.snapshot().members().get(0).counts())
-                .isEqualTo(new Tally.Counts(2, 1, 1, 0));
-        assertThat(group.snapshot().counts()).isEqualTo(new Tally.Counts(3, 1, 1, 1));
+                .isEqualTo(new DeliveryCounters.Counts(2, 1, 1, 0));
+        assertThat(group.snapshot().counts()).isEqualTo(new DeliveryCounters.Counts(3, 1, 1, 1));
     }
 
     @Test

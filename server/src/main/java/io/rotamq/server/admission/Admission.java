@@ -94,55 +94,59 @@ public final class Admission {
      * @return true if the stage may begin at once; otherwise the holder is told later
      */
     public synchronized boolean enter(
-            Ticket ticket, Ticket.Holder holder, Stage stage, Priority priority) {
+            AdmissionRequest request,
+            AdmissionRequest.Holder holder,
+            Stage stage,
+            Priority priority) {
         long now = clock.getAsLong();
-        remove(ticket, now);
-        if (ticket.arrival == 0) {
-            ticket.arrival = ++arrivals;
+        remove(request, now);
+        if (request.arrival == 0) {
+            request.arrival = ++arrivals;
         }
-        ticket.holder = holder;
-        ticket.wanted = stage;
-        ticket.priority = ticket.started && priority == Priority.NEW ? Priority.STARTED : priority;
-        boolean admitted = advance(ticket, now);
+        request.holder = holder;
+        request.wanted = stage;
+        request.priority =
+                request.started && priority == Priority.NEW ? Priority.STARTED : priority;
+        boolean admitted = advance(request, now);
         dispatch(now);
         return admitted;
     }
 
     /** Takes the ticket as far as it can go without waiting; true if it has its permit then. */
-    private boolean advance(Ticket ticket, long now) {
-        if (rate != null && !ticket.countedForRate) {
-            if (!isOpen(queue(Stage.RATE), ticket, now)) {
+    private boolean advance(AdmissionRequest request, long now) {
+        if (rate != null && !request.countedForRate) {
+            if (!isOpen(queue(Stage.RATE), request, now)) {
                 rateLimited.run();
                 return false;
             }
-            countForRate(ticket, now);
+            countForRate(request, now);
         }
-        if (ticket.wanted == Stage.SESSION) {
-            serveEarlierMessages(ticket, now);
-            if (ticket.holder.isBlocked()) {
-                queue(Stage.OTHER_NODE).add(ticket, now);
+        if (request.wanted == Stage.SESSION) {
+            serveEarlierMessages(request, now);
+            if (request.holder.isBlocked()) {
+                queue(Stage.OTHER_NODE).add(request, now);
                 return false;
             }
         }
-        AdmissionQueue queue = queue(ticket.wanted);
-        if (!isOpen(queue, ticket, now)) {
+        AdmissionQueue queue = queue(request.wanted);
+        if (!isOpen(queue, request, now)) {
             return false;
         }
-        queue.admit(ticket, now);
+        queue.admit(request, now);
         return true;
     }
 
     /** Adds the ticket to the queue unless it may pass. */
-    private boolean isOpen(AdmissionQueue queue, Ticket ticket, long now) {
+    private boolean isOpen(AdmissionQueue queue, AdmissionRequest request, long now) {
         if (queue.waiting() == 0 && canAdmit(queue, now)) {
             return true;
         }
-        queue.add(ticket, now);
+        queue.add(request, now);
         return false;
     }
 
-    private void countForRate(Ticket ticket, long now) {
-        ticket.countedForRate = true;
+    private void countForRate(AdmissionRequest request, long now) {
+        request.countedForRate = true;
         if (rate != null) {
             rate.take(1, now);
         }
@@ -167,7 +171,7 @@ public final class Admission {
     private void dispatch(long now) {
         for (AdmissionQueue queue : queues.reversed()) {
             while (queue.waiting() > 0 && canAdmit(queue, now)) {
-                Ticket next = queue.next(now);
+                AdmissionRequest next = queue.next(now);
                 if (queue.stage == Stage.RATE) {
                     countForRate(next, now);
                     resume(next, now);
@@ -179,37 +183,37 @@ public final class Admission {
         }
     }
 
-    private void resume(Ticket ticket, long now) {
-        if (advance(ticket, now)) {
-            ticket.holder.admitted();
+    private void resume(AdmissionRequest request, long now) {
+        if (advance(request, now)) {
+            request.holder.admitted();
         }
     }
 
     /** Gives back the ticket's permit, or takes it out of its queue. May be repeated. */
-    public synchronized void leave(Ticket ticket) {
-        if (ticket.queue != null) {
+    public synchronized void leave(AdmissionRequest request) {
+        if (request.queue != null) {
             long now = clock.getAsLong();
-            remove(ticket, now);
+            remove(request, now);
             dispatch(now);
         }
     }
 
     /** Gives back the permit for a handshake, unless the ticket has left that stage already. */
-    public synchronized void answeredHandshake(Ticket ticket) {
-        if (ticket.queue == handshakes) {
+    public synchronized void answeredHandshake(AdmissionRequest request) {
+        if (request.queue == handshakes) {
             long now = clock.getAsLong();
-            remove(ticket, now);
-            answered.admit(ticket, now);
+            remove(request, now);
+            answered.admit(request, now);
             dispatch(now);
         }
     }
 
-    private void remove(Ticket ticket, long now) {
-        AdmissionQueue queue = ticket.queue;
+    private void remove(AdmissionRequest request, long now) {
+        AdmissionQueue queue = request.queue;
         if (queue != null
-                && queue.remove(ticket)
+                && queue.remove(request)
                 && queue.stage == Stage.SESSION
-                && now - ticket.since < SLOW_CONNECT_MILLIS / 2) {
+                && now - request.since < SLOW_CONNECT_MILLIS / 2) {
             setSessionPermits(sessions.permits + 1);
         }
     }
@@ -230,19 +234,20 @@ public final class Admission {
     /** Called about ten times a second. */
     public synchronized void tick() {
         long now = clock.getAsLong();
-        for (Ticket slow; (slow = sessions.admittedSince(now - SLOW_CONNECT_MILLIS)) != null; ) {
+        for (AdmissionRequest slow;
+                (slow = sessions.admittedSince(now - SLOW_CONNECT_MILLIS)) != null; ) {
             sessions.remove(slow);
             setSessionPermits(sessions.permits - 1);
         }
-        for (Ticket silent;
+        for (AdmissionRequest silent;
                 (silent = answered.admittedSince(now - MAXIMUM_WAIT_MILLIS)) != null; ) {
             answered.remove(silent);
         }
         AdmissionQueue blocked = queue(Stage.OTHER_NODE);
-        for (Ticket ticket : blocked.waitingSince(now)) {
-            if (!ticket.holder.isBlocked()) {
-                blocked.remove(ticket);
-                resume(ticket, now);
+        for (AdmissionRequest request : blocked.waitingSince(now)) {
+            if (!request.holder.isBlocked()) {
+                blocked.remove(request);
+                resume(request, now);
             }
         }
         dispatch(now);
@@ -251,21 +256,21 @@ public final class Admission {
     }
 
     private void expire(AdmissionQueue queue, long now) {
-        List<Ticket> late = queue.waitingSince(now - MAXIMUM_WAIT_MILLIS);
+        List<AdmissionRequest> late = queue.waitingSince(now - MAXIMUM_WAIT_MILLIS);
         late.stream()
                 .limit((long) shards * REFUSALS_PER_TICK_AND_SHARD)
-                .forEach(ticket -> turnAway(queue, ticket));
+                .forEach(request -> turnAway(queue, request));
     }
 
-    private void turnAway(AdmissionQueue queue, Ticket ticket) {
-        queue.remove(ticket);
+    private void turnAway(AdmissionQueue queue, AdmissionRequest request) {
+        queue.remove(request);
         queue.turnedAway++;
-        ticket.holder.turnedAway(queue.stage);
+        request.holder.turnedAway(queue.stage);
     }
 
     /** Newest first would reorder the messages of a client that connects once for each. */
-    private void serveEarlierMessages(Ticket ticket, long now) {
-        for (Ticket earlier : sessions.waitingAs(ticket.holder.clientId())) {
+    private void serveEarlierMessages(AdmissionRequest request, long now) {
+        for (AdmissionRequest earlier : sessions.waitingAs(request.holder.clientId())) {
             if (earlier.holder.hasLeftMessages()) {
                 sessions.remove(earlier);
                 sessions.admit(earlier, now);
@@ -278,10 +283,10 @@ public final class Admission {
      * The ticket's client has logged in. Its earlier attempts that still wait, at whatever stage,
      * would take the session over, so they wait no longer.
      */
-    public synchronized void connected(Ticket ticket) {
+    public synchronized void connected(AdmissionRequest request) {
         for (AdmissionQueue queue : queues) {
-            for (Ticket other : queue.waitingAs(ticket.holder.clientId())) {
-                if (other.arrival < ticket.arrival) {
+            for (AdmissionRequest other : queue.waitingAs(request.holder.clientId())) {
+                if (other.arrival < request.arrival) {
                     turnAway(queue, other);
                 }
             }

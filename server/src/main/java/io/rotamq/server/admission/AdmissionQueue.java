@@ -27,9 +27,10 @@ final class AdmissionQueue {
     int permits;
     long turnedAway;
 
-    private final Map<Priority, SequencedSet<Ticket>> waiting = new EnumMap<>(Priority.class);
-    private final SequencedSet<Ticket> admitted = new LinkedHashSet<>();
-    private final Map<String, SequencedSet<Ticket>> byClientId = new HashMap<>();
+    private final Map<Priority, SequencedSet<AdmissionRequest>> waiting =
+            new EnumMap<>(Priority.class);
+    private final SequencedSet<AdmissionRequest> admitted = new LinkedHashSet<>();
+    private final Map<String, SequencedSet<AdmissionRequest>> byClientId = new HashMap<>();
     private int size;
     private long turns;
 
@@ -48,8 +49,8 @@ final class AdmissionQueue {
         return of(priority).size();
     }
 
-    List<Ticket> waitingAs(String clientId) {
-        SequencedSet<Ticket> attempts = byClientId.get(clientId);
+    List<AdmissionRequest> waitingAs(String clientId) {
+        SequencedSet<AdmissionRequest> attempts = byClientId.get(clientId);
         return attempts == null ? List.of() : List.copyOf(attempts);
     }
 
@@ -61,47 +62,47 @@ final class AdmissionQueue {
         return admitted.size() < permits;
     }
 
-    private SequencedSet<Ticket> of(Priority priority) {
+    private SequencedSet<AdmissionRequest> of(Priority priority) {
         return Objects.requireNonNull(waiting.get(priority));
     }
 
-    void add(Ticket ticket, long now) {
-        ticket.queue = this;
-        ticket.since = now;
-        of(ticket.priority).add(ticket);
+    void add(AdmissionRequest request, long now) {
+        request.queue = this;
+        request.since = now;
+        of(request.priority).add(request);
         size++;
-        if (!ticket.holder.clientId().isEmpty()) {
+        if (!request.holder.clientId().isEmpty()) {
             byClientId
-                    .computeIfAbsent(ticket.holder.clientId(), _ -> new LinkedHashSet<>(2))
-                    .add(ticket);
+                    .computeIfAbsent(request.holder.clientId(), _ -> new LinkedHashSet<>(2))
+                    .add(request);
         }
     }
 
-    void admit(Ticket ticket, long now) {
-        ticket.queue = this;
-        ticket.since = now;
-        ticket.started = true;
-        admitted.add(ticket);
+    void admit(AdmissionRequest request, long now) {
+        request.queue = this;
+        request.since = now;
+        request.started = true;
+        admitted.add(request);
     }
 
     /** Returns whether the ticket had a permit. */
-    boolean remove(Ticket ticket) {
-        ticket.queue = null;
-        if (of(ticket.priority).remove(ticket)) {
+    boolean remove(AdmissionRequest request) {
+        request.queue = null;
+        if (of(request.priority).remove(request)) {
             size--;
             byClientId.computeIfPresent(
-                    ticket.holder.clientId(),
+                    request.holder.clientId(),
                     (_, attempts) ->
-                            attempts.remove(ticket) && attempts.isEmpty() ? null : attempts);
+                            attempts.remove(request) && attempts.isEmpty() ? null : attempts);
         }
-        return admitted.remove(ticket);
+        return admitted.remove(request);
     }
 
     /** Removes the ticket whose turn it is; some must be waiting. */
-    Ticket next(long now) {
-        SequencedSet<Ticket> first =
+    AdmissionRequest next(long now) {
+        SequencedSet<AdmissionRequest> first =
                 waiting.values().stream().filter(each -> !each.isEmpty()).findFirst().orElseThrow();
-        Ticket next = first.getFirst();
+        AdmissionRequest next = first.getFirst();
         if (++turns % OLDEST_EVERY == 0) {
             next = older(older(next, Priority.STARTED), Priority.NEW);
         } else if (now - next.since >= NEWEST_FIRST_AFTER_MILLIS) {
@@ -111,24 +112,24 @@ final class AdmissionQueue {
         return next;
     }
 
-    private Ticket older(Ticket ticket, Priority priority) {
-        SequencedSet<Ticket> others = of(priority);
-        return others.isEmpty() || ticket.since <= others.getFirst().since
-                ? ticket
+    private AdmissionRequest older(AdmissionRequest request, Priority priority) {
+        SequencedSet<AdmissionRequest> others = of(priority);
+        return others.isEmpty() || request.since <= others.getFirst().since
+                ? request
                 : others.getFirst();
     }
 
     /** The tickets that have been waiting since that time or longer. */
-    List<Ticket> waitingSince(long time) {
-        List<Ticket> found = new ArrayList<>(0);
-        for (SequencedSet<Ticket> tickets : waiting.values()) {
+    List<AdmissionRequest> waitingSince(long time) {
+        List<AdmissionRequest> found = new ArrayList<>(0);
+        for (SequencedSet<AdmissionRequest> tickets : waiting.values()) {
             tickets.stream().takeWhile(each -> each.since <= time).forEach(found::add);
         }
         return found;
     }
 
     /** A ticket that has had its permit since that time or longer; null if there is none. */
-    @Nullable Ticket admittedSince(long time) {
+    @Nullable AdmissionRequest admittedSince(long time) {
         return admitted.isEmpty() || admitted.getFirst().since > time ? null : admitted.getFirst();
     }
 }

@@ -16,16 +16,16 @@ final class LastingProblems {
     /** A busy node that misses a few questions must not restart the minute. */
     private static final Duration SILENCE = Duration.ofSeconds(30);
 
-    private final Map<String, Heard> heard = new HashMap<>();
+    private final Map<String, LastReport> heard = new HashMap<>();
     private Map<List<String>, Long> since = Map.of();
 
-    private record Heard(NodeFiles files, long at) {}
+    private record LastReport(NodeFiles files, long at) {}
 
     /** The nodes that count at one moment, and their lasting problems. */
     record Result(Map<String, NodeFiles> nodes, List<FileProblem> problems) {}
 
     Result update(Map<String, NodeFiles> answers, long now) {
-        answers.forEach((node, files) -> heard.put(node, new Heard(files, now)));
+        answers.forEach((node, files) -> heard.put(node, new LastReport(files, now)));
         heard.values().removeIf(each -> now - each.at() > SILENCE.toNanos());
         Map<String, NodeFiles> nodes = new TreeMap<>();
         heard.forEach((node, each) -> nodes.put(node, each.files()));

@@ -4,12 +4,12 @@ import io.rotamq.api.MetricsSink;
 import io.rotamq.api.MetricsSource;
 import io.rotamq.api.deadletter.DeadLetterService;
 import io.rotamq.core.paging.PagedUsage;
+import io.rotamq.core.share.DeliveryCounters;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.core.share.GroupSnapshot.ConnectionSnapshot;
 import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.share.Tally;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
@@ -221,7 +221,8 @@ public final class GroupMetrics implements MetricsSource {
 
     private void counters(MetricsSink series, GroupState state, GroupSnapshot snapshot) {
         Group group = groups.find(state.name());
-        Tally.Counts counts = state.counts(group == null ? Tally.Counts.NONE : group.totals());
+        DeliveryCounters.Counts counts =
+                state.counts(group == null ? DeliveryCounters.Counts.NONE : group.totals());
         series.counter("delivered_total", "Messages sent to workers", counts.delivered());
         series.counter("acknowledged_total", "Deliveries acknowledged", counts.acknowledged());
         series.counter(

@@ -6,9 +6,9 @@ import io.rotamq.api.ApiJson;
 import io.rotamq.api.deadletter.DeadLetterService;
 import io.rotamq.config.lint.Problem;
 import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.share.DeliveryCounters;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
-import io.rotamq.core.share.Tally;
 import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -148,7 +148,7 @@ final class GroupReport {
         view.withObjectProperty("waiting").put("messages", load.backlog());
         if (stream != null) {
             view.putNull("limit");
-            GroupViews.counts(group.counts(Tally.Counts.NONE)).forEach(view::put);
+            GroupViews.counts(group.counts(DeliveryCounters.Counts.NONE)).forEach(view::put);
             ObjectNode dropped = view.withObjectProperty("dropped");
             group.durableDrops()
                     .forEach(

@@ -9,7 +9,7 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.RetryPolicy;
-import io.rotamq.core.share.Tally;
+import io.rotamq.core.share.DeliveryCounters;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionCounter;
 import io.rotamq.core.stream.model.SubscriptionStatus;
@@ -114,10 +114,10 @@ record GroupState(
     }
 
     /** A durable group's deliveries are counted by its stream, also while it has no members. */
-    Tally.Counts counts(Tally.Counts ofMembers) {
+    DeliveryCounters.Counts counts(DeliveryCounters.Counts ofMembers) {
         return status == null
                 ? ofMembers
-                : new Tally.Counts(
+                : new DeliveryCounters.Counts(
                         status.count(SubscriptionCounter.DELIVERED),
                                 status.count(SubscriptionCounter.ACKNOWLEDGED),
                         status.count(SubscriptionCounter.REJECTED),

@@ -3,12 +3,12 @@ package io.rotamq.server.group;
 import io.rotamq.core.paging.PageBudget;
 import io.rotamq.core.paging.PagedUsage;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.share.DeliveryCounters;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.core.share.GroupSnapshot.ConnectionSnapshot;
 import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
 import io.rotamq.core.share.GroupSnapshot.Waiting;
-import io.rotamq.core.share.Tally;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -37,7 +37,7 @@ final class GroupViews {
         view.put("connected", group.connected());
 
         view.put("next", group.next());
-        view.putAll(counts(live == null ? Tally.Counts.NONE : live.totals()));
+        view.putAll(counts(live == null ? DeliveryCounters.Counts.NONE : live.totals()));
         view.put("waiting", waiting(group.waiting()));
 
         view.put("disk", disk(live));
@@ -74,7 +74,7 @@ final class GroupViews {
         return view;
     }
 
-    static Map<String, Long> counts(Tally.Counts counts) {
+    static Map<String, Long> counts(DeliveryCounters.Counts counts) {
         Map<String, Long> view = new LinkedHashMap<>();
         view.put("delivered", counts.delivered());
         view.put("acknowledged", counts.acknowledged());

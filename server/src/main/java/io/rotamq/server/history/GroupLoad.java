@@ -1,9 +1,9 @@
 package io.rotamq.server.history;
 
 import io.rotamq.core.Node;
+import io.rotamq.core.share.DeliveryCounters;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Member;
-import io.rotamq.core.share.Tally;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
@@ -117,7 +117,7 @@ public final class GroupLoad {
     }
 
     private static Figures of(Group group) {
-        Tally.Counts counts = group.totals();
+        DeliveryCounters.Counts counts = group.totals();
         Roster roster = group.roster();
         double jobMillis =
                 IntStream.range(0, roster.size())

@@ -68,8 +68,8 @@ public record JobRequests(Streams streams, StreamService service) {
         JobSnapshot later = laterJob(jobs, jobs.parse("id", id));
         return JobViews.of(
                 later != null
-                        ? new JobFate(later, null)
-                        : JobFate.of(jobs, service.deadLetters(), id));
+                        ? new JobOutcome(later, null)
+                        : JobOutcome.of(jobs, service.deadLetters(), id));
     }
 
     /** A job that waits for the end of its group's change; null if the id names none. */

@@ -57,10 +57,10 @@ final class JobViews {
     }
 
     /** With its content and attempts, from its dead letter if the stream no longer has them. */
-    static Map<String, @Nullable Object> of(JobFate fate) {
-        JobSnapshot job = fate.job();
+    static Map<String, @Nullable Object> of(JobOutcome outcome) {
+        JobSnapshot job = outcome.job();
         Map<String, @Nullable Object> view = of(job);
-        view.put("state", fate.state());
+        view.put("state", outcome.state());
         view.put(
                 "history",
                 DeadLetterViews.of(job.history() == null ? List.of() : job.history().attempts()));
@@ -69,20 +69,20 @@ final class JobViews {
             copy(StreamViews.of(job.partition(), job.record()), CONTENT, view);
             view.put("user-properties", UserProperties.decode(RedrivenJob.published(job.record())));
         }
-        if (fate.letter() != null) {
-            addLetter(fate, fate.letter(), view);
+        if (outcome.letter() != null) {
+            addLetter(outcome, outcome.letter(), view);
         }
         return view;
     }
 
     private static void addLetter(
-            JobFate fate, DeadLetterSearch.Found found, Map<String, @Nullable Object> view) {
+            JobOutcome outcome, DeadLetterSearch.Found found, Map<String, @Nullable Object> view) {
         Map<String, @Nullable Object> letter = DeadLetterViews.of(found.letter());
         Map<String, @Nullable Object> summary = new LinkedHashMap<>();
         copy(letter, List.of("id", "time", "reason"), summary);
         summary.put("decision", found.decision().name().toLowerCase(Locale.ROOT));
         view.put("dead-letter", summary);
-        if (fate.job().record() == null) {
+        if (outcome.job().record() == null) {
             copy(letter, List.of("key", "topic", "publisher"), view);
             if (found.decision() != Decision.DISCARDED) {
                 copy(letter, CONTENT, view);
@@ -90,7 +90,7 @@ final class JobViews {
             view.put("time", letter.get("job-time"));
         }
 
-        if (fate.state().equals("dead")) {
+        if (outcome.state().equals("dead")) {
             copy(letter, List.of("attempts", "history"), view);
             view.put("last-error", found.letter().stored().error());
         }

@@ -14,7 +14,7 @@ import io.rotamq.mqtt.MqttException;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
-import io.rotamq.server.admission.Ticket;
+import io.rotamq.server.admission.AdmissionRequest;
 import io.rotamq.server.tuning.ReadCoalescer;
 import java.io.IOException;
 import java.util.Objects;
@@ -46,7 +46,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     /** Enough for a ClientHello, or for a CONNECT with a token. */
     static final int READ_AHEAD_BYTES = 8 * 1024;
 
-    final Ticket ticket = new Ticket();
+    final AdmissionRequest request = new AdmissionRequest();
 
     private final Channel channel;
     private final OutboundBuffer outbound;
@@ -222,7 +222,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     /** The CONNACK is sent, with this code. */
     void answered(ReasonCode code) {
-        loop.loops().admission().leave(ticket);
+        loop.loops().admission().leave(request);
         if (pendingConnect != null) {
             pendingConnect.answered(code);
             pendingConnect = null;
@@ -395,7 +395,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         client = null;
         try {
             if (current != null) {
-                current.afterAcquisition(() -> loop.loops().admission().leave(ticket));
+                current.afterAcquisition(() -> loop.loops().admission().leave(request));
                 current.closed();
             }
         } catch (Throwable failure) { // must not reach the event loop
@@ -476,7 +476,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         loop = target;
         pauses &= ~MOVING;
         if (!channel.isActive()) {
-            loop.loops().admission().leave(ticket);
+            loop.loops().admission().leave(request);
             reader.release();
             return;
         }

@@ -6,11 +6,11 @@ import io.rotamq.core.port.Authenticator;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.server.admission.Admission;
+import io.rotamq.server.admission.AdmissionRequest;
 import io.rotamq.server.admission.PendingLogin;
 import io.rotamq.server.admission.Priority;
 import io.rotamq.server.admission.SlowCheck;
 import io.rotamq.server.admission.Stage;
-import io.rotamq.server.admission.Ticket;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Takes a CONNECT through the {@link Admission} and its {@link ConnectPrecheck}, and to the loop
  * that owns its session. Meanwhile the CONNECT and the bytes after it stay buffered in the {@link
  * PacketReader}. Owned by the connection's loop until the CONNACK, except for the methods of {@link
- * Ticket.Holder}.
+ * AdmissionRequest.Holder}.
  */
-final class PendingConnect implements Ticket.Holder {
+final class PendingConnect implements AdmissionRequest.Holder {
 
     /** How long a peer that half-closed after its CONNECT may wait for work that has begun. */
     private static final long HALF_CLOSED_GRACE_MILLIS = 1_000;
@@ -68,7 +68,7 @@ final class PendingConnect implements Ticket.Holder {
 
     private boolean enter(Stage next) {
         stage = next;
-        queued = !loops.admission().enter(handler.ticket, this, next, priority());
+        queued = !loops.admission().enter(handler.request, this, next, priority());
         if (queued) {
             handler.client().awaitAdmission();
         }
@@ -179,7 +179,7 @@ final class PendingConnect implements Ticket.Holder {
     void answered(ReasonCode code) {
         ended = true;
         if (code == ReasonCode.SUCCESS) {
-            loops.admission().connected(handler.ticket);
+            loops.admission().connected(handler.request);
             PendingLogin.succeeded(channel);
         }
         if (slowCheck != null && code != ReasonCode.SERVER_BUSY) {

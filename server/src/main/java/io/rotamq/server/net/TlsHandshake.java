@@ -10,17 +10,17 @@ import io.netty.handler.ssl.SslHandler;
 import io.rotamq.core.port.EventType;
 import io.rotamq.formats.tls.TlsRuntime;
 import io.rotamq.server.admission.Admission;
+import io.rotamq.server.admission.AdmissionRequest;
 import io.rotamq.server.admission.Priority;
 import io.rotamq.server.admission.Stage;
-import io.rotamq.server.admission.Ticket;
 
 /**
  * Adds TLS to a connection once the {@link Admission} has let its ClientHello in, and runs the
  * handshake's computations off the event loop. The permit covers the answer to the ClientHello,
  * which is most of the work, so a peer that is slow to send its next message holds none. Owned by
- * the connection's loop, except for the methods of {@link Ticket.Holder}.
+ * the connection's loop, except for the methods of {@link AdmissionRequest.Holder}.
  */
-final class TlsHandshake extends ChannelInboundHandlerAdapter implements Ticket.Holder {
+final class TlsHandshake extends ChannelInboundHandlerAdapter implements AdmissionRequest.Holder {
 
     private static final EventType BUSY = new EventType("connect_refused", "server_busy", true);
 
@@ -62,7 +62,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter implements Ticket.
         in.release();
         if (state == State.RECEIVING && hasFirstRecord()) {
             state = State.QUEUED;
-            if (admission.enter(handler.ticket, this, Stage.HANDSHAKE, Priority.NEW)) {
+            if (admission.enter(handler.request, this, Stage.HANDSHAKE, Priority.NEW)) {
                 start(context);
                 return;
             }
@@ -133,7 +133,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter implements Ticket.
     private void idle() {
         if (tasks == 0 && state == State.ADMITTED) {
             state = State.RUNNING;
-            admission.answeredHandshake(handler.ticket);
+            admission.answeredHandshake(handler.request);
         }
         ChannelHandlerContext context = channel.pipeline().context(this);
         if (tasks == 0 && inputEnded && context != null) {

@@ -11,7 +11,7 @@ import io.rotamq.api.Route;
 import io.rotamq.server.api.resource.OverviewRoutes;
 import io.rotamq.server.api.resource.OverviewRoutes.NodeStatus;
 import io.rotamq.server.drain.DisconnectPace;
-import io.rotamq.server.rebalance.Spread.Load;
+import io.rotamq.server.rebalance.ClientDistribution.Load;
 import io.rotamq.server.status.RebalanceStatus;
 import java.io.IOException;
 import java.time.Duration;
@@ -58,7 +58,7 @@ public final class RebalanceRoutes implements ApiModule {
     @Override
     public List<Route> routes() {
         return List.of(
-                Route.get(PATH, _ -> spread().view()),
+                Route.get(PATH, _ -> distribution().view()),
                 Route.post(PATH, this::start),
                 Route.delete(PATH, _ -> cancel()));
     }
@@ -80,34 +80,36 @@ public final class RebalanceRoutes implements ApiModule {
             throw ApiException.conflict(
                     "this broker is standalone, so its clients have no other node to go to");
         }
-        Spread spread = spread();
-        if (spread.isRunning()) {
-            return send(rate.isEmpty() ? Map.of() : spread.changeRate(rate, perSecond), "running");
+        ClientDistribution distribution = distribution();
+        if (distribution.isRunning()) {
+            return send(
+                    rate.isEmpty() ? Map.of() : distribution.changeRate(rate, perSecond),
+                    "running");
         }
-        if (spread.takingPart().size() < 2) {
-            throw tooFewNodes(spread);
+        if (distribution.takingPart().size() < 2) {
+            throw tooFewNodes(distribution);
         }
-        if (spread.isEven()) {
-            return answer(spread, "even");
+        if (distribution.isEven()) {
+            return answer(distribution, "even");
         }
         String shown = rate.isEmpty() ? DisconnectPace.DEFAULT_RATE : rate;
-        return send(spread.plan(shown, perSecond), "started");
+        return send(distribution.plan(shown, perSecond), "started");
     }
 
-    private static ApiException tooFewNodes(Spread spread) {
+    private static ApiException tooFewNodes(ClientDistribution distribution) {
         return ApiException.conflict(
                 "a rebalance needs two ready nodes"
-                        + spread.nodes().stream()
+                        + distribution.nodes().stream()
                                 .filter(each -> each.leftOut() != null)
                                 .map(each -> "; " + each.node() + " " + each.leftOut())
                                 .collect(Collectors.joining()));
     }
 
     private ObjectNode cancel() throws ApiException {
-        Spread spread = spread();
-        return spread.isRunning()
-                ? send(spread.cancel(), "cancelled")
-                : answer(spread, "not-running");
+        ClientDistribution distribution = distribution();
+        return distribution.isRunning()
+                ? send(distribution.cancel(), "cancelled")
+                : answer(distribution, "not-running");
     }
 
     private ObjectNode send(Map<String, RebalanceOrder> byNode, String outcome)
@@ -125,22 +127,22 @@ public final class RebalanceRoutes implements ApiModule {
                     "no reply from %s; the change applies to the other nodes, and perhaps there too"
                             .formatted(String.join(", ", silent)));
         }
-        return answer(spread(), outcome);
+        return answer(distribution(), outcome);
     }
 
-    private static ObjectNode answer(Spread spread, String outcome) {
-        ObjectNode view = ApiJson.MAPPER.valueToTree(spread.view());
+    private static ObjectNode answer(ClientDistribution distribution, String outcome) {
+        ObjectNode view = ApiJson.MAPPER.valueToTree(distribution.view());
         return view.put("outcome", outcome);
     }
 
-    private Spread spread() throws ApiException {
+    private ClientDistribution distribution() throws ApiException {
         Answers<NodeStatus> answers = overview.statuses();
         Map<String, Load> loads = new TreeMap<>();
         Stream.concat(answers.unreachable().stream(), down.get().stream())
                 .map(node -> new Load(node, null, "does not reply", RebalanceStatus.NONE))
                 .forEach(each -> loads.put(each.node(), each));
         answers.byNode().forEach((node, status) -> loads.put(node, load(status)));
-        return new Spread(List.copyOf(loads.values()));
+        return new ClientDistribution(List.copyOf(loads.values()));
     }
 
     /** Load balancers send clients to a degraded node too. */

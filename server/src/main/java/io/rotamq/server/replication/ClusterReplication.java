@@ -116,8 +116,8 @@ public final class ClusterReplication implements AutoCloseable {
         MajorityRecovery.refuseWithoutReplication(settings.directory());
         RocksDbStore local = unreplicated.get();
         try {
-            try (EtcdRegistry disks = openRegistry(DiskSuccession.PREFIX)) {
-                DiskSuccession.check(
+            try (EtcdRegistry disks = openRegistry(DataDirectoryGuard.PREFIX)) {
+                DataDirectoryGuard.check(
                         disks,
                         cluster.node(),
                         settings.directory(),

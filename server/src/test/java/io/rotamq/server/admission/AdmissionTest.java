@@ -20,8 +20,8 @@ class AdmissionTest {
     private final Admission admission = new Admission(1, () -> now);
     private final List<Client> admitted = new ArrayList<>();
 
-    private final class Client implements Ticket.Holder {
-        final Ticket ticket = new Ticket();
+    private final class Client implements AdmissionRequest.Holder {
+        final AdmissionRequest request = new AdmissionRequest();
         final String id;
         boolean blocked;
         boolean leftMessages;
@@ -32,14 +32,14 @@ class AdmissionTest {
         }
 
         Client enter(Stage stage, Priority priority) {
-            if (admission.enter(ticket, this, stage, priority)) {
+            if (admission.enter(request, this, stage, priority)) {
                 admitted();
             }
             return this;
         }
 
         void leave() {
-            admission.leave(ticket);
+            admission.leave(request);
         }
 
         @Override
@@ -104,7 +104,7 @@ class AdmissionTest {
     void answersHandshakesNoFasterThanTheirPeersFinishThemOrTurnOutToBeSilent() {
         admission.setPermits(Stage.HANDSHAKE, 1);
         List<Client> answered = enter(Admission.MOST_ANSWERED_PER_PERMIT, "c", Stage.HANDSHAKE);
-        answered.forEach(client -> admission.answeredHandshake(client.ticket));
+        answered.forEach(client -> admission.answeredHandshake(client.request));
         pass(1_000);
 
         Client next = enter("next", Stage.HANDSHAKE);
@@ -112,7 +112,7 @@ class AdmissionTest {
         assertThat(admitted).isEqualTo(answered);
 
         answered.getFirst().enter(Stage.SESSION, Priority.NEW);
-        admission.answeredHandshake(next.ticket);
+        admission.answeredHandshake(next.request);
         assertThat(admitted).contains(next).doesNotContain(last);
 
         pass(Admission.MAXIMUM_WAIT_MILLIS - 1_000);
@@ -270,7 +270,7 @@ class AdmissionTest {
         Client third = enter("device", Stage.PASSWORD);
         assertThat(first.turnedAwayAt).isNull();
 
-        admission.connected(second.ticket);
+        admission.connected(second.request);
 
         assertThat(first.turnedAwayAt).isEqualTo(Stage.PASSWORD);
         assertThat(third.turnedAwayAt).isNull();

@@ -3,7 +3,7 @@ package io.rotamq.server.rebalance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
-import io.rotamq.server.rebalance.Spread.Load;
+import io.rotamq.server.rebalance.ClientDistribution.Load;
 import io.rotamq.server.status.RebalanceStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,9 +13,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SpreadTest {
     @Test
     void theFullestNodesGiveTheirSurplusAndShareTheRate() {
-        Spread spread = spread(ready("n1", 525), ready("n2", 975), ready("n3", 0));
+        ClientDistribution distribution =
+                distribution(ready("n1", 525), ready("n2", 975), ready("n3", 0));
 
-        assertThat(spread.plan("100/s", 100))
+        assertThat(distribution.plan("100/s", 100))
                 .containsExactly(
                         entry("n2", new RebalanceOrder(false, 1, 975, 475, "100/s", 95)),
                         entry("n1", new RebalanceOrder(false, 1, 525, 25, "100/s", 5)),
@@ -31,21 +32,23 @@ class SpreadTest {
         "526, 500, 474, false"
     })
     void aFewClientsTooManyCountAsEven(long first, long second, long third, boolean even) {
-        assertThat(spread(ready("n1", first), ready("n2", second), ready("n3", third)).isEven())
+        assertThat(
+                        distribution(ready("n1", first), ready("n2", second), ready("n3", third))
+                                .isEven())
                 .isEqualTo(even);
     }
 
     @Test
     void nodesThatAreLeftOutNeitherGiveNorCount() {
-        Spread spread =
-                spread(
+        ClientDistribution distribution =
+                distribution(
                         ready("n1", 90),
                         ready("n2", 10),
                         new Load("n3", null, "does not reply", RebalanceStatus.NONE),
                         new Load("n4", 900L, "is draining", RebalanceStatus.NONE));
 
-        assertThat(spread.plan("1/s", 1)).containsOnlyKeys("n1", "n2");
-        assertThat(spread.plan("1/s", 1).values())
+        assertThat(distribution.plan("1/s", 1)).containsOnlyKeys("n1", "n2");
+        assertThat(distribution.plan("1/s", 1).values())
                 .extracting(RebalanceOrder::surplus)
                 .containsExactly(40, 0);
     }
@@ -60,16 +63,17 @@ class SpreadTest {
 
     @Test
     void theFiguresOfAnEarlierPassAreNotShownWithALaterOne() {
-        Spread spread = spread(tookPart("n1", 50, 2, 80, 30, 0), tookPart("n2", 80, 1, 99, 9, 0));
+        ClientDistribution distribution =
+                distribution(tookPart("n1", 50, 2, 80, 30, 0), tookPart("n2", 80, 1, 99, 9, 0));
 
-        assertThat(spread.view().disconnected()).isEqualTo(30);
-        assertThat(spread.view().nodes().getLast().before()).isNull();
-        assertThat(spread.plan("1/s", 1).values()).allMatch(order -> order.pass() == 3);
+        assertThat(distribution.view().disconnected()).isEqualTo(30);
+        assertThat(distribution.view().nodes().getLast().before()).isNull();
+        assertThat(distribution.plan("1/s", 1).values()).allMatch(order -> order.pass() == 3);
     }
 
     /** n1 has disconnected 50 of its 100 clients. */
-    private static Spread after(long arrived, long idleMillis) {
-        return spread(
+    private static ClientDistribution after(long arrived, long idleMillis) {
+        return distribution(
                 tookPart("n1", 50, 1, 100, 50, idleMillis),
                 tookPart("n2", arrived, 1, 0, 0, 60_000));
     }
@@ -87,7 +91,7 @@ class SpreadTest {
         return new Load(node, clients, null, RebalanceStatus.NONE);
     }
 
-    private static Spread spread(Load... nodes) {
-        return new Spread(List.of(nodes));
+    private static ClientDistribution distribution(Load... nodes) {
+        return new ClientDistribution(List.of(nodes));
     }
 }

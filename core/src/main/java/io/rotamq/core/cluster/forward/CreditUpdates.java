@@ -55,7 +55,7 @@ public final class CreditUpdates {
 
         /** The member's free credit now. */
         int free() {
-            return session.isOnline() ? member.room() : 0;
+            return session.isOnline() ? member.credit() : 0;
         }
 
         /** Whether the peer assumes at most half of the member's free credit. */
@@ -132,7 +132,7 @@ public final class CreditUpdates {
     private void send(Map<Peer, List<PeerCredit>> due) {
         due.forEach(
                 (peer, all) -> {
-                    List<Frame.Room.Free> members = new ArrayList<>(all.size());
+                    List<Frame.CreditUpdate.Credit> members = new ArrayList<>(all.size());
                     for (PeerCredit credit : all) {
                         int free = credit.free();
                         if (free == 0) {
@@ -142,16 +142,16 @@ public final class CreditUpdates {
                         }
                     }
                     if (!members.isEmpty()
-                            && link.send(peer.name(), new Frame.Room(members))
+                            && link.send(peer.name(), new Frame.CreditUpdate(members))
                                     == Link.Sent.QUEUED) {
                         all.forEach(credit -> credit.reported = credit.free());
                     }
                 });
     }
 
-    private static Frame.Room.Free free(PeerCredit credit, int free) {
+    private static Frame.CreditUpdate.Credit free(PeerCredit credit, int free) {
         Member member = credit.member;
-        return new Frame.Room.Free(
+        return new Frame.CreditUpdate.Credit(
                 member.group().toString(), credit.session.clientId(), member.joined(), free);
     }
 

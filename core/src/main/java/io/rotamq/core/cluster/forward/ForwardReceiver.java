@@ -7,7 +7,7 @@ import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.Receipts;
 import io.rotamq.core.flow.Window;
-import io.rotamq.core.link.Carried;
+import io.rotamq.core.link.ForwardedMessage;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Frame.Verdict;
 import io.rotamq.core.link.Link;
@@ -66,7 +66,7 @@ public final class ForwardReceiver {
     }
 
     /** Delivers a message to the non-shared subscribers of this node. */
-    public void receiveNonShared(Peer peer, Frame.Plain frame) {
+    public void receiveNonShared(Peer peer, Frame.NonShared frame) {
         shard.meter().count(Counter.CLUSTER_ARRIVED);
         retryUnstorable();
         deliver(peer, frame);
@@ -82,12 +82,12 @@ public final class ForwardReceiver {
         }
     }
 
-    private void awaitSpace(Peer peer, Frame.Plain frame) {
+    private void awaitSpace(Peer peer, Frame.NonShared frame) {
         unstorableTopics.add(frame.message().publish().topic());
         unstorable.add(() -> deliver(peer, frame));
     }
 
-    private void deliver(Peer peer, Frame.Plain frame) {
+    private void deliver(Peer peer, Frame.NonShared frame) {
         if (!unstorableTopics.isEmpty()
                 && frame.id() != Frame.UNANSWERED
                 && unstorableTopics.contains(frame.message().publish().topic())) {
@@ -120,37 +120,37 @@ public final class ForwardReceiver {
         return shard.retain(message(frame.message()), frame.version());
     }
 
-    private Message message(Carried carried) {
-        return message(carried, shard.nextArrival());
+    private Message message(ForwardedMessage forwarded) {
+        return message(forwarded, shard.nextArrival());
     }
 
-    public Message message(Carried carried, long arrival) {
-        return message(carried, publisher(carried.publisher()), arrival);
+    public Message message(ForwardedMessage forwarded, long arrival) {
+        return message(forwarded, publisher(forwarded.publisher()), arrival);
     }
 
-    private Message message(Carried carried, Publisher publisher, long arrival) {
+    private Message message(ForwardedMessage forwarded, Publisher publisher, long arrival) {
         return Message.forwarded(
-                carried.publish(),
+                forwarded.publish(),
                 publisher,
                 arrival,
-                carried.identity(),
-                carried.remaining(),
+                forwarded.identity(),
+                forwarded.remaining(),
                 shard.now());
     }
 
     /**
      * The publisher carries the peer's name, so that a non-shared subscriber's trace shows the hop.
      */
-    private Message traced(Carried carried, Peer peer) {
-        Publisher publisher = tracedPublishers.get(carried.publisher());
+    private Message traced(ForwardedMessage forwarded, Peer peer) {
+        Publisher publisher = tracedPublishers.get(forwarded.publisher());
         if (publisher == null || !peer.name().equals(publisher.node())) {
             if (tracedPublishers.size() >= CACHE_SIZE) {
                 tracedPublishers.clear();
             }
-            publisher = new Publisher(carried.publisher(), peer.name());
-            tracedPublishers.put(carried.publisher(), publisher);
+            publisher = new Publisher(forwarded.publisher(), peer.name());
+            tracedPublishers.put(forwarded.publisher(), publisher);
         }
-        return message(carried, publisher, shard.nextArrival());
+        return message(forwarded, publisher, shard.nextArrival());
     }
 
     private Publisher publisher(String clientId) {

@@ -4,7 +4,7 @@ import io.rotamq.core.cluster.forward.PendingForward.ToNode;
 import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.durable.ForwardKey;
 import io.rotamq.core.durable.MessageRef;
-import io.rotamq.core.link.Carried;
+import io.rotamq.core.link.ForwardedMessage;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Frame.Verdict;
 import io.rotamq.core.link.Link;
@@ -267,7 +267,8 @@ public final class NonSharedForwarder {
     }
 
     private void sendOnce(Peer peer, PeerQueue queue, Message message) {
-        Frame frame = new Frame.Plain(Frame.UNANSWERED, Carried.of(message, shard.now()));
+        Frame frame =
+                new Frame.NonShared(Frame.UNANSWERED, ForwardedMessage.of(message, shard.now()));
         if (queue.up && link.send(peer.name(), frame) == Link.Sent.QUEUED) {
             shard.meter().count(Counter.CLUSTER_PLAIN);
         } else {
@@ -286,7 +287,7 @@ public final class NonSharedForwarder {
             // On a newer stream it would overtake the copies that linkUp has yet to resend.
             return false;
         }
-        Frame frame = new Frame.Plain(copy.id, Carried.of(copy.message, shard.now()));
+        Frame frame = new Frame.NonShared(copy.id, ForwardedMessage.of(copy.message, shard.now()));
         copy.sent = link.send(copy.peer.name(), frame) == Link.Sent.QUEUED;
         copy.sentAt = shard.now();
         if (copy.sent) {

@@ -8,7 +8,7 @@ import io.rotamq.core.cluster.membership.RemoteSession;
 import io.rotamq.core.durable.ForwardKey;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.MessageRef;
-import io.rotamq.core.link.Carried;
+import io.rotamq.core.link.ForwardedMessage;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link;
 import io.rotamq.core.link.RequestIds;
@@ -248,9 +248,9 @@ public final class RemoteDeliveries {
 
     private Frame frame(ToMember delivery) {
         String group = delivery.member.group().toString();
-        Carried message = Carried.of(delivery.message, shard.now());
+        ForwardedMessage message = ForwardedMessage.of(delivery.message, shard.now());
         if (delivery.session.isKeyQueues()) {
-            return new Frame.Lane(
+            return new Frame.KeyQueueMessage(
                     delivery.id,
                     group,
                     delivery.previousId,

@@ -211,7 +211,7 @@ public final class RemoteRoutes {
 
     /** The member's node applies the other options. */
     static Grant grant(MemberRecord record) {
-        return Grant.of(record.qos(), false, false, 0, 0).withEnrollment(record.enrollment());
+        return Grant.of(record.qos(), false, false, 0, 0).withEnrollment(record.terms());
     }
 
     private void update(RemoteSession session, MemberRecord record, long since) {
@@ -221,7 +221,7 @@ public final class RemoteRoutes {
         session.update(record);
         member.onlineSince(since);
         if (before.qos() != record.qos()
-                || !before.enrollment().equals(record.enrollment())
+                || !before.terms().equals(record.terms())
                 || !before.keys().equals(record.keys())) {
             group.members().resubscribe(member, grant(record), KeyFilter.of(record.keys()));
         }
@@ -279,8 +279,8 @@ public final class RemoteRoutes {
      * Applies a peer's credit update. The join revision is not compared: the peer may know a member
      * by an older one if its record was rewritten, and credit is only an estimate anyway.
      */
-    public void updateCredit(Peer peer, List<Frame.Room.Free> members, long sequence) {
-        for (Frame.Room.Free free : members) {
+    public void updateCredit(Peer peer, List<Frame.CreditUpdate.Credit> members, long sequence) {
+        for (Frame.CreditUpdate.Credit free : members) {
             RemoteSession session =
                     free.member().equals(RemoteSession.KEY_QUEUES)
                             ? peer.keyQueues().get(free.group())

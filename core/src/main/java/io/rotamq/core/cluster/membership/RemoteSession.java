@@ -83,7 +83,7 @@ public final class RemoteSession implements Recipient {
     private final Map<Long, Long> fences = new HashMap<>(0);
 
     private @Nullable Member member;
-    private ToLongFunction<Message> seniority = _ -> Frame.Lane.NEW;
+    private ToLongFunction<Message> seniority = _ -> Frame.KeyQueueMessage.NEW;
 
     RemoteSession(Peer peer, String clientId, long joined, MemberRecord record) {
         this.peer = peer;
@@ -114,12 +114,12 @@ public final class RemoteSession implements Recipient {
     }
 
     /**
-     * The message's {@linkplain Frame.Lane#seniority priority} in the owner's key queue.
+     * The message's {@linkplain Frame.KeyQueueMessage#seniority priority} in the owner's key queue.
      *
      * @param lock the key lock of its unfinished delivery, if it had one
      */
     public long seniority(Message message, @Nullable KeyLock lock) {
-        return lock != null ? Frame.Lane.RETURNED : seniority.applyAsLong(message);
+        return lock != null ? Frame.KeyQueueMessage.RETURNED : seniority.applyAsLong(message);
     }
 
     /** Sets the member, before other threads can see this session. */

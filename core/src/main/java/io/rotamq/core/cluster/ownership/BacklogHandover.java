@@ -96,8 +96,8 @@ public final class BacklogHandover {
     }
 
     private static long seniority(Message message) {
-        long step = message.arrival() < 0 ? FURTHER_HANDOVER : Frame.Lane.RETURNED / 2;
-        return Math.min(step - message.arrival(), Frame.Lane.RETURNED - 1);
+        long step = message.arrival() < 0 ? FURTHER_HANDOVER : Frame.KeyQueueMessage.RETURNED / 2;
+        return Math.min(step - message.arrival(), Frame.KeyQueueMessage.RETURNED - 1);
     }
 
     private void redirect(Group group, Peer successor) {

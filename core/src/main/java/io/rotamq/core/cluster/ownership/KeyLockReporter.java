@@ -4,7 +4,7 @@ import io.rotamq.core.cluster.forward.LocalShard;
 import io.rotamq.core.cluster.forward.RemoteDeliveries;
 import io.rotamq.core.cluster.membership.LocalNode;
 import io.rotamq.core.cluster.membership.Peer;
-import io.rotamq.core.link.Carried;
+import io.rotamq.core.link.ForwardedMessage;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link;
 import io.rotamq.core.share.ClusterKeyLocks;
@@ -35,7 +35,7 @@ final class KeyLockReporter {
     private final Function<String, @Nullable String> remoteOwners;
 
     /** Unlock frames that the link had no room for. */
-    private final Deque<Frame.Over> unsentUnlocks = new ArrayDeque<>(0);
+    private final Deque<Frame.KeyReleased> unsentUnlocks = new ArrayDeque<>(0);
 
     KeyLockReporter(
             LocalShard shard,
@@ -55,13 +55,13 @@ final class KeyLockReporter {
     }
 
     void sendUnlock(Group group, long message) {
-        unsentUnlocks.add(new Frame.Over(group.toString(), message));
+        unsentUnlocks.add(new Frame.KeyReleased(group.toString(), message));
         sendUnlocks();
     }
 
     void sendUnlocks() {
         while (!unsentUnlocks.isEmpty()) {
-            Frame.Over next = unsentUnlocks.element();
+            Frame.KeyReleased next = unsentUnlocks.element();
             String owner = remoteOwners.apply(next.group());
             if (owner != null && link.send(owner, next) == Link.Sent.FULL) {
                 return;
@@ -119,9 +119,9 @@ final class KeyLockReporter {
 
     private void report(Peer requester, OwnershipState state, boolean last) {
         assert !state.isOwner : "a node that answers a new owner has stopped dispatching";
-        List<Carried> held = new ArrayList<>();
+        List<ForwardedMessage> held = new ArrayList<>();
         for (Message message : locks().lockedLocally(state.group)) {
-            held.add(Carried.withoutPayload(message, shard.now()));
+            held.add(ForwardedMessage.withoutPayload(message, shard.now()));
         }
         int from = 0;
         while (held.size() - from > (last ? LOCKS_PER_FRAME : 0)) {
@@ -134,9 +134,10 @@ final class KeyLockReporter {
         send(requester, state, held.subList(from, held.size()), last);
     }
 
-    private boolean send(Peer requester, OwnershipState state, List<Carried> held, boolean last) {
+    private boolean send(
+            Peer requester, OwnershipState state, List<ForwardedMessage> held, boolean last) {
         Frame frame =
-                new Frame.LanesHeld(
+                new Frame.KeyLockReport(
                         state.group.toString(),
                         state.requestRound,
                         locks().adopted(state.group),

@@ -7,7 +7,7 @@ import io.rotamq.core.cluster.membership.LocalNode;
 import io.rotamq.core.cluster.membership.Membership;
 import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.cluster.membership.RemoteSession;
-import io.rotamq.core.link.Carried;
+import io.rotamq.core.link.ForwardedMessage;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link;
 import io.rotamq.core.registry.RendezvousHash;
@@ -259,12 +259,12 @@ public final class KeyQueueOwnership {
 
     private void sendQuery(OwnershipState state) {
         state.querySentAt = shard.now();
-        Frame query = new Frame.LanesWanted(state.group.toString(), state.round);
+        Frame query = new Frame.KeyLockQuery(state.group.toString(), state.round);
         state.awaited.forEach(peer -> link.send(peer.name(), query));
     }
 
     /** Handles a peer's report of the keys that its deliveries have locked. */
-    public void locksReported(Peer peer, Group group, Frame.LanesHeld frame) {
+    public void locksReported(Peer peer, Group group, Frame.KeyLockReport frame) {
         OwnershipState state = states.get(group);
         if (state != null && frame.last() && peer.equals(state.sender)) {
             endHandOver(state);
@@ -273,8 +273,8 @@ public final class KeyQueueOwnership {
         if (state == null || frame.round() != state.round || !state.awaited.contains(peer)) {
             return;
         }
-        for (Carried carried : frame.held()) {
-            state.reportedLocks.put(carried.identity(), receiver.message(carried));
+        for (ForwardedMessage forwarded : frame.held()) {
+            state.reportedLocks.put(forwarded.identity(), receiver.message(forwarded));
         }
         if (frame.last()) {
             state.awaited.remove(peer);
@@ -346,7 +346,7 @@ public final class KeyQueueOwnership {
     }
 
     /** Accepts or refuses a message that a peer sends for a group's key queues. */
-    public void receive(Peer peer, Group group, Frame.Lane frame) {
+    public void receive(Peer peer, Group group, Frame.KeyQueueMessage frame) {
         OwnershipState state = states.get(group);
         if (!group.ordersByKey() && !peer.isStaying() && !membership.isLeaving()) {
             receiver.acceptBacklog(peer, group, frame);
@@ -391,7 +391,7 @@ public final class KeyQueueOwnership {
     }
 
     /** Handles the query of a peer that has become the owner, or that verifies its key locks. */
-    public void queried(Peer peer, @Nullable Group group, Frame.LanesWanted frame) {
+    public void queried(Peer peer, @Nullable Group group, Frame.KeyLockQuery frame) {
         if (recovered.isRecovering(frame.group())) {
             return;
         }
@@ -399,7 +399,7 @@ public final class KeyQueueOwnership {
         if (state == null) {
             link.send(
                     peer.name(),
-                    new Frame.LanesHeld(frame.group(), frame.round(), 0, List.of(), true));
+                    new Frame.KeyLockReport(frame.group(), frame.round(), 0, List.of(), true));
             return;
         }
         assign(state);

@@ -7,7 +7,7 @@ import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.cluster.membership.RemoteSession;
 import io.rotamq.core.durable.Journal;
 import io.rotamq.core.durable.MessageRef;
-import io.rotamq.core.link.Carried;
+import io.rotamq.core.link.ForwardedMessage;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Frame.Verdict;
 import io.rotamq.core.link.Link;
@@ -55,11 +55,11 @@ final class KeyQueueReceiver {
         this.receiver = receiver;
     }
 
-    Message message(Carried carried) {
-        return receiver.message(carried, shard.nextArrival());
+    Message message(ForwardedMessage forwarded) {
+        return receiver.message(forwarded, shard.nextArrival());
     }
 
-    void refuse(Peer peer, Frame.Lane frame) {
+    void refuse(Peer peer, Frame.KeyQueueMessage frame) {
         receiver.answer(peer, frame.id(), Verdict.NOT_OWNER, 0);
     }
 
@@ -67,7 +67,7 @@ final class KeyQueueReceiver {
      * Accepts a backlog message from a node that is shutting down, for a group without key queues.
      * If the local backlog is full, the message stays with the sender.
      */
-    void acceptBacklog(Peer peer, Group group, Frame.Lane frame) {
+    void acceptBacklog(Peer peer, Group group, Frame.KeyQueueMessage frame) {
         if (!group.hasRoomFor(message(frame.message())) || !followsAccepted(peer, frame)) {
             refuse(peer, frame);
             return;
@@ -80,12 +80,12 @@ final class KeyQueueReceiver {
         }
     }
 
-    private static boolean followsAccepted(Peer peer, Frame.Lane frame) {
+    private static boolean followsAccepted(Peer peer, Frame.KeyQueueMessage frame) {
         return frame.after() == 0 || peer.duplicates().isAccepted(frame.after());
     }
 
     /** Takes responsibility for the message, and answers once its records are committed. */
-    void accept(Peer peer, OwnershipState state, Frame.Lane frame) {
+    void accept(Peer peer, OwnershipState state, Frame.KeyQueueMessage frame) {
         Place place = followsAccepted(peer, frame) ? placeOf(peer, state, frame) : null;
         long since = shard.written();
         BacklogEntry entry = null;
@@ -106,8 +106,8 @@ final class KeyQueueReceiver {
     }
 
     /** Null if the message must wait at its sender. */
-    private @Nullable Place placeOf(Peer peer, OwnershipState state, Frame.Lane frame) {
-        if (frame.seniority() == Frame.Lane.NEW) {
+    private @Nullable Place placeOf(Peer peer, OwnershipState state, Frame.KeyQueueMessage frame) {
+        if (frame.seniority() == Frame.KeyQueueMessage.NEW) {
             return state.isUnsettled() ? null : Place.NEW;
         }
         long generation = generation(state, frame);
@@ -128,7 +128,7 @@ final class KeyQueueReceiver {
     }
 
     /** An earlier release names no generation, and its messages precede those that are here. */
-    private static long generation(OwnershipState state, Frame.Lane frame) {
+    private static long generation(OwnershipState state, Frame.KeyQueueMessage frame) {
         long named = Generations.of(-frame.seniority());
         return named == Generations.NONE ? state.queued.wholeGeneration() + 1 : named;
     }
@@ -146,7 +146,7 @@ final class KeyQueueReceiver {
         sendCredit(state, peer -> state.merge.isNext(peer, state.awaited));
     }
 
-    private long arrival(Place place, OwnershipState state, Frame.Lane frame) {
+    private long arrival(Place place, OwnershipState state, Frame.KeyQueueMessage frame) {
         return switch (place) {
             case NEW -> shard.nextArrival();
             case HEAD -> Generations.dispatched(0);
@@ -156,7 +156,8 @@ final class KeyQueueReceiver {
     }
 
     /** Stores the message and counts it as pending; null if it was refused for lack of room. */
-    private @Nullable BacklogEntry store(Peer peer, Group group, Frame.Lane frame, long arrival) {
+    private @Nullable BacklogEntry store(
+            Peer peer, Group group, Frame.KeyQueueMessage frame, long arrival) {
         Message message = receiver.message(frame.message(), arrival);
         boolean stores = message.qos() > 0 && (frame.stored() || group.isDurable());
         if (stores && !shard.canStore()) {
@@ -287,15 +288,15 @@ final class KeyQueueReceiver {
     }
 
     private void sendCredit(OwnershipState state, Predicate<Peer> deserves) {
-        Frame.Room room =
-                new Frame.Room(
+        Frame.CreditUpdate update =
+                new Frame.CreditUpdate(
                         List.of(
-                                new Frame.Room.Free(
+                                new Frame.CreditUpdate.Credit(
                                         state.group.toString(),
                                         RemoteSession.KEY_QUEUES,
                                         0,
                                         RemoteSession.KEY_QUEUE_WINDOW)));
         state.peersWithoutCredit.removeIf(
-                peer -> deserves.test(peer) && link.send(peer.name(), room) != Link.Sent.FULL);
+                peer -> deserves.test(peer) && link.send(peer.name(), update) != Link.Sent.FULL);
     }
 }

@@ -138,15 +138,15 @@ final class QueuedMessages {
         KeyQueueRecord.delete(shard.store().journal().record(), group.toString());
     }
 
-    /** The message's {@linkplain Frame.Lane#seniority priority} in the key queues. */
+    /** The message's {@linkplain Frame.KeyQueueMessage#seniority priority} in the key queues. */
     long seniority(Message message) {
         long arrival = message.arrival();
         long generation = Math.max(Generations.of(arrival), Math.max(whole, arrival < 0 ? 1 : 0));
         if (generation == Generations.NONE) {
-            return Frame.Lane.NEW;
+            return Frame.KeyQueueMessage.NEW;
         }
         if (generation == Generations.RETURNED) {
-            return Frame.Lane.RETURNED - 1;
+            return Frame.KeyQueueMessage.RETURNED - 1;
         }
         highestSent = Math.max(highestSent, generation);
         return -Generations.start(generation);

@@ -18,7 +18,7 @@ public final class TransferQueue {
     private static final long SMALL = 16L << 10;
 
     private final Consumer<Runnable> loop;
-    private final Map<String, Line> lines = new HashMap<>();
+    private final Map<String, PeerQueue> lines = new HashMap<>();
 
     public TransferQueue(Consumer<Runnable> loop) {
         this.loop = loop;
@@ -41,15 +41,15 @@ public final class TransferQueue {
             transfer.begin(() -> {});
             return;
         }
-        Line line = lines.computeIfAbsent(request.node(), _ -> new Line());
-        line.waiting.put(request, new Turn(bytes, transfer));
-        line.advance();
+        PeerQueue queue = lines.computeIfAbsent(request.node(), _ -> new PeerQueue());
+        queue.waiting.put(request, new Turn(bytes, transfer));
+        queue.advance();
     }
 
     /** The node has continued without the session, so its queued transfer is cancelled. */
     public void refused(Request request) {
-        Line line = lines.get(request.node());
-        Turn turn = line == null ? null : line.waiting.remove(request);
+        PeerQueue queue = lines.get(request.node());
+        Turn turn = queue == null ? null : queue.waiting.remove(request);
         if (turn != null) {
             turn.transfer().abandon();
         }
@@ -57,13 +57,13 @@ public final class TransferQueue {
 
     /** Cancels the transfers to a process that is gone or has timed out. */
     public void peerLost(String node) {
-        Line line = lines.remove(node);
-        while (line != null && !line.waiting.isEmpty()) {
-            line.next().transfer().abandon();
+        PeerQueue queue = lines.remove(node);
+        while (queue != null && !queue.waiting.isEmpty()) {
+            queue.next().transfer().abandon();
         }
     }
 
-    private final class Line {
+    private final class PeerQueue {
         private final SequencedMap<Request, Turn> waiting = new LinkedHashMap<>();
         private long inFlight;
 

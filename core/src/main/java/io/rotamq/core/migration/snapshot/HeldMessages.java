@@ -1,9 +1,9 @@
 package io.rotamq.core.migration.snapshot;
 
+import io.rotamq.core.durable.EarlierOwners;
 import io.rotamq.core.durable.Receipts;
 import io.rotamq.core.durable.SessionSnapshot;
 import io.rotamq.core.durable.SubscriptionRecord;
-import io.rotamq.core.durable.Waiting;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
@@ -71,13 +71,13 @@ public final class HeldMessages {
     }
 
     /** Waits for these earlier owners, as yet without any messages. */
-    public HeldMessages(List<SubscriptionRecord> subscriptions, Waiting earlier, long now) {
+    public HeldMessages(List<SubscriptionRecord> subscriptions, EarlierOwners earlier, long now) {
         filters =
                 subscriptions.stream()
                         .filter(SubscriptionRecord::queuesNonShared)
                         .map(SubscriptionRecord::filter)
                         .toList();
-        for (Waiting.Source each : earlier.sources()) {
+        for (EarlierOwners.Source each : earlier.sources()) {
             sources.add(
                     new Source(each.node(), each.copy(), now - each.age(), now - each.silence()));
         }
@@ -89,14 +89,14 @@ public final class HeldMessages {
      *
      * @param queued the session's non-shared messages, held or not
      */
-    public Waiting handOn(Collection<Message> queued, long now) {
-        List<Waiting.Source> open = new ArrayList<>();
+    public EarlierOwners handOn(Collection<Message> queued, long now) {
+        List<EarlierOwners.Source> open = new ArrayList<>();
         int[] openBefore = new int[sources.size() + 1];
         for (int i = 0; i < sources.size(); i++) {
             Source each = sources.get(i);
             if (!each.ended) {
                 open.add(
-                        new Waiting.Source(
+                        new EarlierOwners.Source(
                                 each.node, each.copy, now - each.begun, now - each.heard));
             }
             openBefore[i + 1] = open.size();
@@ -108,7 +108,7 @@ public final class HeldMessages {
         queued.stream()
                 .filter(message -> !contains(message))
                 .forEach(message -> byIdentity.remove(message.identity()));
-        return new Waiting(open, byIdentity);
+        return new EarlierOwners(open, byIdentity);
     }
 
     /** Holds a direct arrival if the previous owner is subscribed to it. */

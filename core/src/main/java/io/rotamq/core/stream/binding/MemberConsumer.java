@@ -176,8 +176,8 @@ public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLo
     }
 
     /** How many more it can take now. */
-    public int room() {
-        return hasCredit() ? Math.min(window.room(), freePlaces()) : 0;
+    public int credit() {
+        return hasCredit() ? Math.min(window.credit(), freePlaces()) : 0;
     }
 
     /** Whether its jobs end with a publish instead of their PUBACK. */
@@ -334,9 +334,10 @@ public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLo
     @Override
     public void report(JobListener listener, JobResult result) {
         switch (result.kind()) {
-            case ACKNOWLEDGED -> member.tally().countAcknowledged();
-            case REJECTED, RETRY, DEAD -> member.tally().countRefused();
-            case LOST, UNSENT, TOO_LARGE, RETURNED, EVICTED -> member.tally().countRedispatched();
+            case ACKNOWLEDGED -> member.counters().countAcknowledged();
+            case REJECTED, RETRY, DEAD -> member.counters().countRefused();
+            case LOST, UNSENT, TOO_LARGE, RETURNED, EVICTED ->
+                    member.counters().countRedispatched();
             case TIMED_OUT, UNRESPONSIVE, STALLED -> {}
         }
         if (isLocal()) {

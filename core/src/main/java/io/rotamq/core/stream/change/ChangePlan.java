@@ -3,7 +3,7 @@ package io.rotamq.core.stream.change;
 import io.rotamq.core.stream.change.ChangeReport.Part;
 import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.model.Catalog;
-import io.rotamq.core.stream.model.Departure;
+import io.rotamq.core.stream.model.PendingChange;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -232,7 +232,7 @@ public final class ChangePlan {
      * to be sealed.
      */
     static Catalog seal(Catalog catalog, long id, List<Part> parts, long now) {
-        for (Departure each : Departure.all(catalog)) {
+        for (PendingChange each : PendingChange.all(catalog)) {
             List<Change> changes = each.group().changes();
             if (each.id() == id
                     && changes.stream().filter(Change::isSealed).count() == each.index()) {
@@ -244,7 +244,7 @@ public final class ChangePlan {
         return catalog;
     }
 
-    private static Catalog seal(Catalog catalog, Departure departure, List<Part> parts, long now) {
+    private static Catalog seal(Catalog catalog, PendingChange change, List<Part> parts, long now) {
         List<String> lastJobs =
                 parts.stream()
                         .filter(each -> each.end() > 0)
@@ -253,26 +253,25 @@ public final class ChangePlan {
                                         new JobId(each.streamId(), each.index(), each.end() - 1)
                                                 .toString())
                         .toList();
-        SubscriptionDefinition group = departure.group();
+        SubscriptionDefinition group = change.group();
         SubscriptionDefinition leaving = group;
-        for (int i = 0; i < departure.index(); i++) {
+        for (int i = 0; i < change.index(); i++) {
             leaving = leaving.afterFirstChange();
         }
-        StreamDefinition source = departure.source();
+        StreamDefinition source = change.source();
         FormerStream left =
                 new FormerStream(
                         source.id(),
                         source.name(),
                         source.key(),
-                        departure.id(),
+                        change.id(),
                         leaving.filter(),
                         leaving.type(),
                         now,
                         lastJobs);
         List<Change> changes = new ArrayList<>(group.changes());
         changes.set(
-                departure.index(),
-                departure.change().sealedAt(parts.stream().map(Part::end).toList()));
+                change.index(), change.change().sealedAt(parts.stream().map(Part::end).toList()));
         return replace(
                 catalog,
                 group.withChange(group.formerFilters(), Change.of(changes)).withFormerStream(left));
@@ -282,13 +281,13 @@ public final class ChangePlan {
      * Deletes a stream that was corrected before it had a job. Its filter stays reserved, because
      * workers may have subscribed with it.
      */
-    private static Catalog skip(Catalog catalog, Departure departure) {
-        SubscriptionDefinition group = departure.group();
+    private static Catalog skip(Catalog catalog, PendingChange change) {
+        SubscriptionDefinition group = change.group();
         List<Change> changes = new ArrayList<>(group.changes());
-        Change out = changes.remove(departure.index());
-        Change in = changes.get(departure.index() - 1);
+        Change out = changes.remove(change.index());
+        Change in = changes.get(change.index() - 1);
         changes.set(
-                departure.index() - 1,
+                change.index() - 1,
                 new Change(out.stream(), out.filter(), out.type(), in.retires(), in.ends(), null));
         Set<TopicFilter> former = new LinkedHashSet<>(group.formerFilters());
         former.add(in.filter());

@@ -6,7 +6,7 @@ import io.rotamq.core.stream.change.ChangeNodes.Answers;
 import io.rotamq.core.stream.change.ChangeReport.Part;
 import io.rotamq.core.stream.conversion.ImportGate;
 import io.rotamq.core.stream.model.Callback;
-import io.rotamq.core.stream.model.Departure;
+import io.rotamq.core.stream.model.PendingChange;
 import io.rotamq.core.stream.model.StreamException;
 import java.util.List;
 import java.util.Map;
@@ -70,16 +70,16 @@ final class GroupChange {
             RunningChanges.CatalogWriter catalog,
             SourceStream stream,
             @Nullable ChangeNodes nodes,
-            Departure departure) {
+            PendingChange change) {
         this.host = host;
         this.catalog = catalog;
         this.stream = stream;
         this.nodes = nodes;
         this.loop = stream.loop();
-        this.id = departure.id();
-        this.target = departure.change().stream();
-        this.group = departure.group().id();
-        this.partitions = departure.source().partitions();
+        this.id = change.id();
+        this.target = change.change().stream();
+        this.group = change.group().id();
+        this.partitions = change.source().partitions();
     }
 
     /**

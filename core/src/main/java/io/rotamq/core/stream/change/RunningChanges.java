@@ -7,8 +7,8 @@ import io.rotamq.core.stream.conversion.ImportGate;
 import io.rotamq.core.stream.conversion.TargetStream;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
-import io.rotamq.core.stream.model.Departure;
 import io.rotamq.core.stream.model.GroupCounts;
+import io.rotamq.core.stream.model.PendingChange;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
@@ -158,7 +158,7 @@ public final class RunningChanges {
             }
         }
         Set<Long> changing = new HashSet<>();
-        for (Departure each : Departure.all(after)) {
+        for (PendingChange each : PendingChange.all(after)) {
             if (each.index() == 0 || !each.change().isSealed()) {
                 changing.add(each.id());
                 then.add(
@@ -196,20 +196,19 @@ public final class RunningChanges {
      * @param published false if this node is starting, and so has no earlier jobs on their way
      */
     private Runnable follow(
-            Departure departure,
+            PendingChange pending,
             boolean published,
             Catalog after,
             Function<StreamDefinition, Local> streams) {
-        Change change = departure.change();
-        SubscriptionDefinition group = departure.group();
-        GroupChange known = running.get(departure.id());
+        Change change = pending.change();
+        SubscriptionDefinition group = pending.group();
+        GroupChange known = running.get(pending.id());
         if (known != null) {
             return change.isSealed() ? known::seal : () -> {};
         }
-        Local local = streams.apply(departure.source());
-        GroupChange added =
-                new GroupChange(host, catalog, local.source(), local.nodes(), departure);
-        running.put(departure.id(), added);
+        Local local = streams.apply(pending.source());
+        GroupChange added = new GroupChange(host, catalog, local.source(), local.nodes(), pending);
+        running.put(pending.id(), added);
         if (change.isSealed()) {
             added.seal();
             return () -> added.start(null, null);

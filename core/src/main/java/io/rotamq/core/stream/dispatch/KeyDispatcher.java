@@ -226,7 +226,7 @@ final class KeyDispatcher extends PartitionDispatcher {
             queue.become(KeyQueue.State.AVAILABLE);
             if (suspicion(queue.head()) != Suspicion.NONE
                     && !(queue.retryRule instanceof RetryRule.Only)) {
-                queue.retryRule = new RetryRule.Apart();
+                queue.retryRule = new RetryRule.Isolated();
             }
             if (failsRepeatedly(queue.head())) {
                 available.get(owner).addRetry(queue);

@@ -42,7 +42,9 @@ final class KeyOwner {
      */
     @Nullable ConsumerState choose(@Nullable RetryRule rule) {
         RetryRule binding =
-                rule instanceof RetryRule.Apart || (rule != null && allowsAny(rule)) ? rule : null;
+                rule instanceof RetryRule.Isolated || (rule != null && allowsAny(rule))
+                        ? rule
+                        : null;
         ConsumerState best = null;
         for (ConsumerState each : workers) {
             if ((best == null || precedes(each, best, rule != null))

@@ -5,8 +5,8 @@ import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
-import io.rotamq.core.stream.model.Departure;
 import io.rotamq.core.stream.model.GateOptions.Deduplicate;
+import io.rotamq.core.stream.model.PendingChange;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
@@ -63,7 +63,7 @@ final class EarlierIds {
         this.context = context;
         this.partition = partition;
         // The previous leader may have reported its end.
-        Departure.all(context.router.catalog()).stream()
+        PendingChange.all(context.router.catalog()).stream()
                 .filter(each -> each.source().name().equals(context.stream))
                 .forEach(each -> fence(each.id()));
     }
@@ -220,7 +220,7 @@ final class EarlierIds {
         sources.clear();
         own.subscriptions().forEach(each -> sources.addAll(each.streamsBefore(own.id())));
         Set<Long> unsealed = new HashSet<>();
-        for (Departure each : Departure.all(catalog)) {
+        for (PendingChange each : PendingChange.all(catalog)) {
             boolean sealed = each.change().isSealed();
             if (each.change().stream().equals(own.name())) {
                 sources.addAll(each.group().streamsBefore(own.id()));

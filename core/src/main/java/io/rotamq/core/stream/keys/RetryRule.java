@@ -27,7 +27,7 @@ public sealed interface RetryRule {
     }
 
     /** Only one without another suspect, however long that takes, so that blame becomes certain. */
-    record Apart() implements RetryRule {
+    record Isolated() implements RetryRule {
         @Override
         public boolean allows(String clientId, long connection, boolean hasSuspect) {
             return !hasSuspect;

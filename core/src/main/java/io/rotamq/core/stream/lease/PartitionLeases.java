@@ -62,7 +62,7 @@ public final class PartitionLeases {
      *
      * @param millisLeft until its jobs go to others
      */
-    public record Away(long worker, String clientId, long millisLeft) {}
+    public record OfflineWorker(long worker, String clientId, long millisLeft) {}
 
     /** A dispatcher begins that knows of no running job. */
     public void awaitClaims(long now) {
@@ -185,7 +185,7 @@ public final class PartitionLeases {
                 .filter(lease -> now < lease.connectedUntil)
                 .forEach(lease -> connected.add(lease.clientId));
         List<Long> ended = new ArrayList<>();
-        for (Away each : away(now).toList()) {
+        for (OfflineWorker each : away(now).toList()) {
             Lease lease = leases.get(each.worker());
             boolean idle =
                     lease != null
@@ -201,12 +201,12 @@ public final class PartitionLeases {
         return ended;
     }
 
-    public Stream<Away> away(long now) {
+    public Stream<OfflineWorker> away(long now) {
         return leases.entrySet().stream()
                 .filter(each -> now >= each.getValue().connectedUntil)
                 .map(
                         each ->
-                                new Away(
+                                new OfflineWorker(
                                         each.getKey(),
                                         each.getValue().clientId,
                                         Math.max(now, each.getValue().promisedUntil) - now));

@@ -242,7 +242,7 @@ final class ConsumerQueue {
     }
 
     private void grant(Flow flow, int atLeast) {
-        int limit = Math.max(atLeast, flow.inFlight + consumer.room());
+        int limit = Math.max(atLeast, flow.inFlight + consumer.credit());
         limit = Math.min(limit, Math.min(consumer.windowSize(), flow.inFlight + MAX_GRANT));
         flow.recalled = false;
         if (limit > flow.limit) {

@@ -4,7 +4,7 @@ import io.rotamq.core.cluster.simulation.Messages.Due;
 import io.rotamq.core.cluster.simulation.Messages.Message;
 import io.rotamq.core.cluster.simulation.Messages.Reception;
 import io.rotamq.core.cluster.simulation.SimConnection.Arrival;
-import io.rotamq.core.link.Carried;
+import io.rotamq.core.link.ForwardedMessage;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
@@ -188,14 +188,14 @@ final class Ledger implements ClientObserver, NodeObserver {
 
     @Override
     public void sends(String node, String to, Frame frame) {
-        Carried carried =
+        ForwardedMessage forwarded =
                 switch (frame) {
                     case Frame.Directed directed -> directed.message();
-                    case Frame.Lane lane -> lane.message();
+                    case Frame.KeyQueueMessage keyed -> keyed.message();
                     default -> null;
                 };
         Message message =
-                carried == null ? null : messages.find(Messages.number(carried.publish()));
+                forwarded == null ? null : messages.find(Messages.number(forwarded.publish()));
         if (message != null) {
             message.senders.add(node);
             order.reaches(message, to);

@@ -66,7 +66,7 @@ final class Messages {
         /** On which its publisher sent it first. */
         @Nullable SimConnection source;
 
-        /** Nodes that gave it to members or lanes elsewhere. */
+        /** Nodes that gave it to members or key queues elsewhere. */
         final Set<String> senders = new HashSet<>();
 
         /** A process that took it, or sent it on, was killed since. */

@@ -1,11 +1,11 @@
 package io.rotamq.core.cluster.simulation;
 
-import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.durable.EarlierOwners;
 import io.rotamq.core.durable.MessageRecord;
 import io.rotamq.core.durable.PageTransfer;
 import io.rotamq.core.durable.SessionSnapshot;
-import io.rotamq.core.durable.Waiting;
-import io.rotamq.core.link.Carried;
+import io.rotamq.core.durable.SnapshotItems;
+import io.rotamq.core.link.ForwardedMessage;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.mqtt.Connack;
@@ -67,7 +67,7 @@ final class Trace {
 
     static String of(Frame frame) {
         return switch (frame) {
-            case Frame.Plain(var id, var message) ->
+            case Frame.NonShared(var id, var message) ->
                     "Plain " + id + " (" + Messages.number(message.publish()) + ")";
             case Frame.Directed directed ->
                     "Directed %d (%d) to %s, view %d"
@@ -80,12 +80,15 @@ final class Trace {
                     "Retained (" + Messages.number(message.publish()) + ") " + version;
             case Frame.Session(var id, var willDue, var items, var last) ->
                     "Session %d%s%s".formatted(id, of(items, last), willDue ? ", will due" : "");
-            case Frame.Lane(var id, var group, var _, var place, var _, var message) ->
+            case Frame.KeyQueueMessage(var id, var group, var _, var place, var _, var message) ->
                     "Lane %d (%d) of %s, %s"
                             .formatted(id, Messages.number(message.publish()), group, place);
-            case Frame.LanesHeld(var group, var round, var _, var held, var _) ->
+            case Frame.KeyLockReport(var group, var round, var _, var held, var _) ->
                     "LanesHeld %d of %s: %s"
-                            .formatted(round, group, held.stream().map(Carried::identity).toList());
+                            .formatted(
+                                    round,
+                                    group,
+                                    held.stream().map(ForwardedMessage::identity).toList());
             case Frame.Handover(var id, var client, var items, var last) ->
                     "Handover %d%s".formatted(id, last ? of(items, true) : " of " + client);
             default -> frame.toString();
@@ -93,12 +96,12 @@ final class Trace {
     }
 
     /** A snapshot: its messages by number, with the rank of those that are held. */
-    private static String of(List<Luggage.Item> items, boolean last) {
+    private static String of(List<SnapshotItems.Item> items, boolean last) {
         SessionSnapshot snapshot = last && !items.isEmpty() ? SessionSnapshot.read(items) : null;
         if (snapshot == null) {
             return ", " + items.size() + " items";
         }
-        Waiting waiting = snapshot.history().waiting();
+        EarlierOwners waiting = snapshot.history().waiting();
         Map<Long, String> messages = new HashMap<>();
         for (MessageRecord each : snapshot.messages()) {
             Integer rank = waiting.ranks().get(each.identity());

@@ -1,6 +1,6 @@
 package io.rotamq.core.cluster.simulation;
 
-import io.rotamq.core.durable.Luggage;
+import io.rotamq.core.durable.SnapshotItems;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ final class TracedLink implements Link {
     private final Link link;
 
     /** The chunks of the snapshots that are arriving, by request; only while tracing. */
-    private final Map<Long, List<Luggage.Item>> chunks = new HashMap<>();
+    private final Map<Long, List<SnapshotItems.Item>> chunks = new HashMap<>();
 
     TracedLink(World world, String node, Link link) {
         this.world = world;
@@ -60,8 +60,8 @@ final class TracedLink implements Link {
         };
     }
 
-    private List<Luggage.Item> joined(long id, List<Luggage.Item> items, boolean last) {
-        List<Luggage.Item> all = chunks.computeIfAbsent(id, _ -> new ArrayList<>());
+    private List<SnapshotItems.Item> joined(long id, List<SnapshotItems.Item> items, boolean last) {
+        List<SnapshotItems.Item> all = chunks.computeIfAbsent(id, _ -> new ArrayList<>());
         all.addAll(items);
         if (last) {
             chunks.remove(id);

@@ -14,8 +14,8 @@ import java.util.Map;
  * @param ranks for each message that waits, by its identity, the number of sources that it waits
  *     for
  */
-public record Waiting(List<Source> sources, Map<Long, Integer> ranks) {
-    public static final Waiting NONE = new Waiting(List.of(), Map.of());
+public record EarlierOwners(List<Source> sources, Map<Long, Integer> ranks) {
+    public static final EarlierOwners NONE = new EarlierOwners(List.of(), Map.of());
 
     /**
      * An earlier owner.
@@ -44,7 +44,7 @@ public record Waiting(List<Source> sources, Map<Long, Integer> ranks) {
         return numbers;
     }
 
-    static Waiting of(List<Long> numbers) {
+    static EarlierOwners of(List<Long> numbers) {
         if (numbers.isEmpty()) {
             return NONE;
         }
@@ -69,6 +69,6 @@ public record Waiting(List<Source> sources, Map<Long, Integer> ranks) {
                     new Source(
                             numbers.get(i), copies[i / 3], numbers.get(i + 1), numbers.get(i + 2)));
         }
-        return new Waiting(sources, ranks);
+        return new EarlierOwners(sources, ranks);
     }
 }

@@ -10,16 +10,16 @@ import java.util.List;
  *
  * @param index its place among the group's changes
  */
-public record Departure(StreamDefinition source, SubscriptionDefinition group, int index) {
+public record PendingChange(StreamDefinition source, SubscriptionDefinition group, int index) {
 
     /** Those of each group in their order. */
-    public static List<Departure> all(Catalog catalog) {
-        List<Departure> all = new ArrayList<>();
+    public static List<PendingChange> all(Catalog catalog) {
+        List<PendingChange> all = new ArrayList<>();
         for (StreamDefinition stream : catalog.streams()) {
             for (SubscriptionDefinition group : stream.subscriptions()) {
                 List<StreamDefinition> later = catalog.laterStreams(group);
                 for (int i = 0; i < later.size(); i++) {
-                    all.add(new Departure(i == 0 ? stream : later.get(i - 1), group, i));
+                    all.add(new PendingChange(i == 0 ? stream : later.get(i - 1), group, i));
                 }
             }
         }

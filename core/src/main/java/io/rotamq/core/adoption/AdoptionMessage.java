@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** A message on the link's adoption channel. Requests are repeated until they have their effect. */
-public record Signal(int type, long number, String text) {
+public record AdoptionMessage(int type, long number, String text) {
     /** Asks the receiver to fetch the session of the client {@code text}. */
     public static final int FETCH_SESSION = 1;
 
@@ -33,17 +33,17 @@ public record Signal(int type, long number, String text) {
     private static final int HEADER = 1 + Long.BYTES;
 
     /** Null if it is too short. */
-    public static @Nullable Signal parse(byte[] body) {
+    public static @Nullable AdoptionMessage parse(byte[] body) {
         return body.length < HEADER
                 ? null
-                : new Signal(
+                : new AdoptionMessage(
                         body[0],
                         ByteBuffer.wrap(body).getLong(1),
                         new String(body, HEADER, body.length - HEADER, StandardCharsets.UTF_8));
     }
 
-    public Signal reply(int replyType) {
-        return new Signal(replyType, number, text);
+    public AdoptionMessage reply(int replyType) {
+        return new AdoptionMessage(replyType, number, text);
     }
 
     public void send(Channels channels, String node) {

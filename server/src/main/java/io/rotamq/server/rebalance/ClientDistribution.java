@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** How the clients are spread over the nodes at one moment, and what a rebalance makes of that. */
-record Spread(List<Load> nodes) {
+record ClientDistribution(List<Load> nodes) {
     /** No balancer spreads clients exactly, and a few too many are not worth a disconnect. */
     private static final int TOLERANCE_PERCENT = 5;
 

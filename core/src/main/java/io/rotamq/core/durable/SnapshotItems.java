@@ -1,11 +1,11 @@
 package io.rotamq.core.durable;
 
 /** The items in which a {@link SessionSnapshot} is sent to another node. */
-public final class Luggage {
+public final class SnapshotItems {
     /** The value of {@link SessionSnapshot#SESSION}. */
     public static final long SESSION = 1;
 
-    private Luggage() {}
+    private SnapshotItems() {}
 
     /** One record: the label of its kind, its key and its value. */
     public record Item(String kind, byte[] key, byte[] value) {

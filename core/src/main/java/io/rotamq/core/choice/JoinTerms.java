@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
  * @param tentative whether it may yet lose a race against a consumer on another node. Until that is
  *     decided it gets no messages, takes no place, and its choice has no effect
  */
-public record Enrollment(@Nullable ClientChoice choice, boolean tentative) {
-    public static final Enrollment NONE = new Enrollment(null, false);
+public record JoinTerms(@Nullable ClientChoice choice, boolean tentative) {
+    public static final JoinTerms NONE = new JoinTerms(null, false);
 
-    public static Enrollment of(@Nullable ClientChoice choice, boolean tentative) {
-        return choice == null && !tentative ? NONE : new Enrollment(choice, tentative);
+    public static JoinTerms of(@Nullable ClientChoice choice, boolean tentative) {
+        return choice == null && !tentative ? NONE : new JoinTerms(choice, tentative);
     }
 
-    public Enrollment confirmed() {
+    public JoinTerms confirmed() {
         return of(choice, false);
     }
 }

@@ -3,7 +3,7 @@ package io.rotamq.server.admission;
 import org.jspecify.annotations.Nullable;
 
 /** One connection's position in the {@link Admission}, whose monitor guards it. */
-public final class Ticket {
+public final class AdmissionRequest {
 
     /** The connection. Called on any thread with the monitor held, so it must not block. */
     public interface Holder {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * One member's delivery counters. Only the member's shard writes them, without locked instructions;
  * other threads may read slightly stale values.
  */
-public final class Tally {
+public final class DeliveryCounters {
     private static final VarHandle DELIVERED = field("delivered");
     private static final VarHandle ACKNOWLEDGED = field("acknowledged");
     private static final VarHandle REFUSED = field("refused");
@@ -92,7 +92,7 @@ public final class Tally {
 
     private static VarHandle field(String name) {
         try {
-            return MethodHandles.lookup().findVarHandle(Tally.class, name, long.class);
+            return MethodHandles.lookup().findVarHandle(DeliveryCounters.class, name, long.class);
         } catch (ReflectiveOperationException e) {
             throw new ExceptionInInitializerError(e);
         }

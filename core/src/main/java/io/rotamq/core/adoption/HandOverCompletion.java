@@ -12,7 +12,7 @@ import java.util.Set;
  * of it, it removes its store's record from the registry. A node that stops short of that is
  * awaited until it is back or adopted. Any shard.
  */
-public final class Retirement {
+public final class HandOverCompletion {
     private static final long DIGEST_INTERVAL_MILLIS = 2_000;
 
     private final Channels channels;
@@ -44,7 +44,7 @@ public final class Retirement {
         void repeatDigest(String peer);
     }
 
-    public Retirement(
+    public HandOverCompletion(
             Channels channels, RegistryAnnouncer announcements, Host host, long incarnation) {
         this.channels = channels;
         this.announcements = announcements;
@@ -93,7 +93,8 @@ public final class Retirement {
             return;
         }
         List<String> missing = unconfirmed();
-        Signal request = new Signal(Signal.RETIRE_REQUEST, revision, Long.toString(round));
+        AdoptionMessage request =
+                new AdoptionMessage(AdoptionMessage.RETIRE_REQUEST, revision, Long.toString(round));
         missing.forEach(peer -> request.send(channels, peer));
         if (missing.isEmpty()) {
             stage = Stage.COMMITTING;
@@ -102,7 +103,7 @@ public final class Retirement {
         }
     }
 
-    public synchronized void granted(String peer, Signal reply) {
+    public synchronized void granted(String peer, AdoptionMessage reply) {
         if (reply.text().equals(Long.toString(round))) {
             granted.add(peer);
         }

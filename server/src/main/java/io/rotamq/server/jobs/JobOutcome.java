@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param letter its latest dead letter; null if it has none, or is unfinished in its first place
  */
-record JobFate(JobSnapshot job, @Nullable Found letter) {
+record JobOutcome(JobSnapshot job, @Nullable Found letter) {
     private static final Duration SEARCH = Duration.ofSeconds(15);
 
     /** For a job without a letter, which is redriven only if retention has removed that since. */
     private static final Duration SHORT_SEARCH = Duration.ofMillis(500);
 
     /** Follows a job from its first place through its dead letters and redrives. Blocks. */
-    static JobFate of(GroupJobs jobs, DeadLetterService letters, String text)
+    static JobOutcome of(GroupJobs jobs, DeadLetterService letters, String text)
             throws StreamException {
         JobId id = jobs.parse("id", text);
         JobSnapshot first = jobs.at(id, Action.SHOW);
@@ -35,17 +35,17 @@ record JobFate(JobSnapshot job, @Nullable Found letter) {
             return ofEarlierStream(jobs, letters, id, text);
         }
         if (first.state() != State.FINISHED) {
-            return new JobFate(first, null);
+            return new JobOutcome(first, null);
         }
         Found letter = latestLetter(jobs, letters, first);
         if (letter != null && letter.decision() == Decision.DISCARDED && !jobs.isRetained(first)) {
             // Its record may still be cached.
-            return new JobFate(
+            return new JobOutcome(
                     JobSnapshot.finished(first.id(), first.partition(), first.offset(), null),
                     letter);
         }
         if (letter != null && letter.decision() != Decision.REDRIVEN) {
-            return new JobFate(first, letter);
+            return new JobOutcome(first, letter);
         }
         GroupJobs.Search search =
                 jobs.search(
@@ -55,7 +55,7 @@ record JobFate(JobSnapshot job, @Nullable Found letter) {
         if (!search.found().isEmpty()) {
             JobSnapshot again = jobs.at(GroupJobs.placeOf(search.found().getFirst()), Action.SHOW);
             if (again != null && again.state() != State.FINISHED) {
-                return new JobFate(again, letter);
+                return new JobOutcome(again, letter);
             }
         } else if (letter != null && !search.complete()) {
             throw StreamException.unavailable(
@@ -63,11 +63,11 @@ record JobFate(JobSnapshot job, @Nullable Found letter) {
                             .formatted(first.id()));
         }
         // It may have been given up again during the search.
-        return new JobFate(first, letter == null ? null : latestLetter(jobs, letters, first));
+        return new JobOutcome(first, letter == null ? null : latestLetter(jobs, letters, first));
     }
 
     /** Only its dead letter, or its redriven copy, can tell of a job from before a change. */
-    private static JobFate ofEarlierStream(
+    private static JobOutcome ofEarlierStream(
             GroupJobs jobs, DeadLetterService letters, JobId id, String text)
             throws StreamException {
         JobSnapshot gone = JobSnapshot.finished(id, id.partition(), id.offset(), null);
@@ -87,7 +87,7 @@ record JobFate(JobSnapshot job, @Nullable Found letter) {
                         : Optional.empty();
         JobSnapshot again =
                 redriven.isEmpty() ? null : jobs.at(GroupJobs.placeOf(redriven.get()), Action.SHOW);
-        return new JobFate(again == null ? gone : again, letter);
+        return new JobOutcome(again == null ? gone : again, letter);
     }
 
     private static @Nullable Found latestLetter(

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * revive ended sessions and hide all that it has acknowledged since. Each directory has a number,
  * and etcd has the highest that the node has run with.
  */
-final class DiskSuccession {
+final class DataDirectoryGuard {
     /** Of its keys, within {@code cluster.prefix}. */
     static final String PREFIX = "disks/";
 
@@ -28,9 +28,9 @@ final class DiskSuccession {
     private static final long ETCD_MILLIS = 6_000;
 
     private static final long UNKNOWN = -1;
-    private static final Logger LOG = LoggerFactory.getLogger(DiskSuccession.class);
+    private static final Logger LOG = LoggerFactory.getLogger(DataDirectoryGuard.class);
 
-    private DiskSuccession() {}
+    private DataDirectoryGuard() {}
 
     /**
      * Records this directory as the node's latest; blocks.

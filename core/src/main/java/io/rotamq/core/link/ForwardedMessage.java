@@ -11,14 +11,14 @@ import io.rotamq.mqtt.Publish;
  * @param identity the message's cluster-wide id
  * @param remaining milliseconds until it expires, or {@link #FOREVER}
  */
-public record Carried(Publish publish, String publisher, long identity, long remaining) {
+public record ForwardedMessage(Publish publish, String publisher, long identity, long remaining) {
     public static final long FOREVER = -1;
 
     private static final byte[] NOTHING = {};
 
     /** Only what is needed to identify the message and compute its routing key. */
-    public static Carried withoutPayload(Message message, long now) {
-        Carried whole = of(message, now);
+    public static ForwardedMessage withoutPayload(Message message, long now) {
+        ForwardedMessage whole = of(message, now);
         Publish publish = whole.publish();
         Publish empty =
                 new Publish(
@@ -30,11 +30,11 @@ public record Carried(Publish publish, String publisher, long identity, long rem
                         0,
                         publish.messageExpiry(),
                         publish.properties());
-        return new Carried(empty, whole.publisher(), whole.identity(), whole.remaining());
+        return new ForwardedMessage(empty, whole.publisher(), whole.identity(), whole.remaining());
     }
 
     /** Prepares a local message for sending. */
-    public static Carried of(Message message, long now) {
+    public static ForwardedMessage of(Message message, long now) {
         Publish publish = message.publish();
         Publish bare =
                 publish.packetId() == 0 && !publish.dup()
@@ -48,7 +48,7 @@ public record Carried(Publish publish, String publisher, long identity, long rem
                                 0,
                                 publish.messageExpiry(),
                                 publish.properties());
-        return new Carried(
+        return new ForwardedMessage(
                 bare, message.publisher().clientId(), message.identity(), message.remaining(now));
     }
 }
