@@ -14,8 +14,8 @@ import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupOwner;
 import io.rotamq.core.share.GroupPort;
 import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Member;
 import io.rotamq.core.share.RedeliveryOffer;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
@@ -38,7 +38,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * A group's choice of a member for a message of QoS 1: the strategy, the claim of a credit, and its
+ * A group's choice of a worker for a message of QoS 1: the strategy, the claim of a credit, and its
  * return. The messages come from many publishers, on as many topics.
  */
 @State(Scope.Thread)
@@ -82,14 +82,14 @@ public class GroupBenchmark {
                 new GroupSettings(
                         "bench",
                         Choice.of(strategy),
-                        usual.offlineMembers(),
+                        usual.offlineWorkers(),
                         usual.backlog(),
-                        usual.maximumMembers(),
+                        usual.maximumWorkers(),
                         GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
         group = new Group("g", filter, 0, settings);
         for (int i = 0; i < members; i++) {
             WorkerSession worker = new WorkerSession("worker-" + i);
-            group.members().join(new Member(group, worker, Grant.of(1, false, false, 0, i)));
+            group.workers().join(new Worker(group, worker, Grant.of(1, false, false, 0, i)));
         }
         for (int i = 0; i < PUBLISHERS; i++) {
             TopicName topic = TopicName.of("t/" + i);
@@ -114,20 +114,20 @@ public class GroupBenchmark {
 
         @Override
         public void deliver(
-                Member member,
+                Worker worker,
                 Grant grant,
                 Message message,
                 long epoch,
                 @Nullable KeyLock hold,
                 @Nullable MessageRef keep) {
-            member.recipient().window().release();
+            worker.recipient().window().release();
             if (hold != null && !owner.tryUnlock(hold)) {
                 throw new IllegalStateException("nothing waits here");
             }
         }
 
         @Override
-        public void unclaim(Member member, long epoch) {
+        public void unclaim(Worker worker, long epoch) {
             throw new IllegalStateException("nothing is claimed in vain here");
         }
 

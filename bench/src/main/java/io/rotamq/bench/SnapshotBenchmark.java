@@ -2,7 +2,7 @@ package io.rotamq.bench;
 
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.Objects;
@@ -44,8 +44,8 @@ public class SnapshotBenchmark {
             for (int j = 0; j < members; j++) {
                 WorkerSession worker = new WorkerSession("worker-" + i + "-" + j);
                 groups[i]
-                        .members()
-                        .join(new Member(groups[i], worker, Grant.of(1, false, false, 0, i)));
+                        .workers()
+                        .join(new Worker(groups[i], worker, Grant.of(1, false, false, 0, i)));
             }
         }
     }

@@ -205,7 +205,7 @@ public final class Node {
     }
 
     /**
-     * Whether a client of this identifier is a member of a group, or was one lately. Any thread.
+     * Whether a client of this identifier is a worker of a group, or was one lately. Any thread.
      */
     public boolean isRecentWorker(String clientId) {
         return shared.routes().isRecentWorker(clientId);
@@ -291,7 +291,7 @@ public final class Node {
         return sum(meter -> meter.value(counter));
     }
 
-    /** Messages that this strategy chose a member for, over all shards. */
+    /** Messages that this strategy chose a worker for, over all shards. */
     public long dispatched(StrategyName strategy) {
         return sum(meter -> meter.value(strategy));
     }
@@ -363,7 +363,7 @@ public final class Node {
         return shared.sessionMemory().used();
     }
 
-    /** The group with this share name and filter; null if it has no member. */
+    /** The group with this share name and filter; null if it has no worker. */
     public @Nullable Group group(String shareName, TopicFilter filter) {
         return shared.routes().group(shareName, filter);
     }

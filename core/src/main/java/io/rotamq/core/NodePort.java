@@ -10,7 +10,7 @@ import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupOwner;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.StreamHost;
 import io.rotamq.core.stream.delay.DelayedSink;
@@ -56,11 +56,11 @@ final class NodePort implements LocalNode, StreamHost, BacklogRecovery.GroupMail
     }
 
     @Override
-    public void requestDispatch(Member member) {
-        if (!member.group().hasAffinity()) {
-            requestDispatch(member.group());
-        } else if (member.requestDrain()) {
-            shards[member.group().owner()].post(new Task.DispatchTo(member));
+    public void requestDispatch(Worker worker) {
+        if (!worker.group().hasAffinity()) {
+            requestDispatch(worker.group());
+        } else if (worker.requestDrain()) {
+            shards[worker.group().owner()].post(new Task.DispatchTo(worker));
         }
     }
 
@@ -98,7 +98,7 @@ final class NodePort implements LocalNode, StreamHost, BacklogRecovery.GroupMail
         }
         Roster roster = group.roster();
         for (int i = 0; i < roster.size(); i++) {
-            String clientId = Member.of(roster.member(i)).recipient().clientId();
+            String clientId = Worker.of(roster.worker(i)).recipient().clientId();
             int shard = shardOf(clientId);
             if (shard >= 0) {
                 execute(shard, () -> shards[shard].lifecycle().reauthorize(clientId));
@@ -116,20 +116,20 @@ final class NodePort implements LocalNode, StreamHost, BacklogRecovery.GroupMail
         return shards[shard].newDelayedSink();
     }
 
-    /** Lets a group's backlog and offline members follow its changed rules. */
+    /** Lets a group's backlog and offline workers follow its changed rules. */
     void regrouped(Group group, GroupSettings before) {
         if (group.pending() > 0) {
             shards[group.owner()].post(new Task.Drain(group));
         }
         GroupSettings now = group.settings();
-        if (before.offlineMembers() != now.offlineMembers()
+        if (before.offlineWorkers() != now.offlineWorkers()
                 || !before.get(GroupOption.MAX_INFLIGHT)
                         .equals(now.get(GroupOption.MAX_INFLIGHT))) {
             Roster roster = group.roster();
             for (int i = 0; i < roster.size(); i++) {
-                Member member = Member.of(roster.member(i));
-                if (member.recipient().isLocal()) {
-                    shards[member.recipient().shard()].post(new Task.RulesChanged(member));
+                Worker worker = Worker.of(roster.worker(i));
+                if (worker.recipient().isLocal()) {
+                    shards[worker.recipient().shard()].post(new Task.RulesChanged(worker));
                 }
             }
         }

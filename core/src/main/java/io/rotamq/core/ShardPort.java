@@ -28,9 +28,9 @@ import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupOwner;
 import io.rotamq.core.share.GroupPort;
 import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Member;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.share.RedeliveryOffer;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.ReasonCode;
@@ -194,28 +194,28 @@ final class ShardPort implements LocalShard, GroupPort {
 
     @Override
     public void deliver(
-            Member member,
+            Worker worker,
             Grant grant,
             Message message,
             long epoch,
             @Nullable KeyLock lock,
             @Nullable MessageRef ref) {
-        if (!(member.recipient() instanceof Session session)) {
-            cluster().deliver(member, grant, message, epoch, lock, ref);
+        if (!(worker.recipient() instanceof Session session)) {
+            cluster().deliver(worker, grant, message, epoch, lock, ref);
         } else if (session.shard() == shard.index() && !shard.hasMail()) {
-            session.deliver(member, grant, message, epoch, lock, ref);
+            session.deliver(worker, grant, message, epoch, lock, ref);
         } else {
-            shard.send(session.shard(), new Task.Deliver(member, grant, message, epoch, lock, ref));
+            shard.send(session.shard(), new Task.Deliver(worker, grant, message, epoch, lock, ref));
         }
     }
 
     @Override
-    public void unclaim(Member member, long epoch) {
-        if (!member.recipient().isLocal()) {
-            cluster().unclaim(member, epoch);
+    public void unclaim(Worker worker, long epoch) {
+        if (!worker.recipient().isLocal()) {
+            cluster().unclaim(worker, epoch);
             return;
         }
-        shard.send(member.recipient().shard(), new Task.Unclaim(member, epoch));
+        shard.send(worker.recipient().shard(), new Task.Unclaim(worker, epoch));
     }
 
     private ClusterShard cluster() {
@@ -346,14 +346,14 @@ final class ShardPort implements LocalShard, GroupPort {
         }
     }
 
-    /** Without affinity any member can take any message, so one request serves them all. */
+    /** Without affinity any worker can take any message, so one request serves them all. */
     @Override
-    public void requestDispatch(Member member) {
-        Group group = member.group();
+    public void requestDispatch(Worker worker) {
+        Group group = worker.group();
         if (!group.hasAffinity()) {
             requestDispatch(group);
-        } else if (member.requestDrain()) {
-            shard.signal(group.owner(), new Task.DispatchTo(member));
+        } else if (worker.requestDrain()) {
+            shard.signal(group.owner(), new Task.DispatchTo(worker));
         }
     }
 

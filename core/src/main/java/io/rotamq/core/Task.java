@@ -9,8 +9,8 @@ import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Backpressure;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Member;
 import io.rotamq.core.share.RedeliveryOffer;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import java.util.List;
@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * non-shared subscriptions; it is not wrapped, to avoid an allocation.
  */
 sealed interface Task {
-    /** Delivers a group's message to a member on this shard. */
+    /** Delivers a group's message to a worker on this shard. */
     record Deliver(
-            Member member,
+            Worker worker,
             Grant grant,
             Message message,
             long epoch,
@@ -31,13 +31,13 @@ sealed interface Task {
             @Nullable MessageRef ref)
             implements Task {}
 
-    /** Releases an unused credit that was claimed for a member on this shard. */
-    record Unclaim(Member member, long epoch) implements Task {}
+    /** Releases an unused credit that was claimed for a worker on this shard. */
+    record Unclaim(Worker worker, long epoch) implements Task {}
 
     /** A message for the backlog of a group that this shard owns. */
     record Enqueue(Group group, Message message, @Nullable MessageRef ref) implements Task {}
 
-    /** Returns messages that a member did not finish to their group. */
+    /** Returns messages that a worker did not finish to their group. */
     record Requeue(Group group, List<BacklogEntry> messages) implements Task {}
 
     /** Dispatches a group's backlog, or cleans up a group that has ended. */
@@ -46,8 +46,8 @@ sealed interface Task {
     /** Resumes a group that was paused until its unfinished messages were returned. */
     record ResumeDispatch(Group group) implements Task {}
 
-    /** Dispatches the messages queued for one member, which has credit again. */
-    record DispatchTo(Member member) implements Task {}
+    /** Dispatches the messages queued for one worker, which has credit again. */
+    record DispatchTo(Worker worker) implements Task {}
 
     /** Unlocks the routing key of a delivery that has ended. */
     record Unlock(KeyLock lock) implements Task {}
@@ -58,10 +58,10 @@ sealed interface Task {
     /** Marks a key lock as remote, because its delivery has migrated to another node. */
     record LockMigrated(KeyLock lock) implements Task {}
 
-    /** Applies changed group rules to a member whose client may be offline. */
-    record RulesChanged(Member member) implements Task {}
+    /** Applies changed group rules to a worker whose client may be offline. */
+    record RulesChanged(Worker worker) implements Task {}
 
-    /** Another member has taken over a message that a member on this shard had not acknowledged. */
+    /** Another worker has taken over a message that a worker on this shard had not acknowledged. */
     record TakenOver(Session holder, RedeliveryOffer offer) implements Task {}
 
     /** Resumes the publishers that this back-pressure had throttled. */

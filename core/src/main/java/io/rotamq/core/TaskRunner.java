@@ -6,8 +6,8 @@ import io.rotamq.core.lifecycle.WaitingSessions;
 import io.rotamq.core.publish.ThrottledPublishers;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.GroupOwner;
-import io.rotamq.core.share.Member;
 import io.rotamq.core.share.MessageStore;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Message;
 
 /** Executes the entries of a shard's mailbox. Owned by the shard. */
@@ -29,9 +29,9 @@ final class TaskRunner implements Mailbox.Reader {
             return;
         }
         switch ((Task) entry) {
-            case Task.Deliver(var member, var grant, var message, var epoch, var lock, var ref) ->
-                    sessionOf(member).deliver(member, grant, message, epoch, lock, ref);
-            case Task.Unclaim(var member, var epoch) -> sessionOf(member).unclaim(epoch);
+            case Task.Deliver(var worker, var grant, var message, var epoch, var lock, var ref) ->
+                    sessionOf(worker).deliver(worker, grant, message, epoch, lock, ref);
+            case Task.Unclaim(var worker, var epoch) -> sessionOf(worker).unclaim(epoch);
             case Task.Enqueue(var group, var message, var ref) -> {
                 group.addInTransit(-1);
                 groups().enqueue(group, message, ref);
@@ -42,14 +42,14 @@ final class TaskRunner implements Mailbox.Reader {
                 groups().drain(group);
             }
             case Task.ResumeDispatch(var group) -> groups().resumeDispatch(group);
-            case Task.DispatchTo(var member) -> {
-                member.beginDrain();
-                groups().dispatchTo(member);
+            case Task.DispatchTo(var worker) -> {
+                worker.beginDrain();
+                groups().dispatchTo(worker);
             }
             case Task.Unlock(var lock) -> groups().unlock(lock);
             case Task.AdoptLock(var lock) -> groups().keyLocks().adopt(lock);
             case Task.LockMigrated(var lock) -> groups().keyLocks().migrated(lock);
-            case Task.RulesChanged(var member) -> sessionOf(member).policyChanged(member);
+            case Task.RulesChanged(var worker) -> sessionOf(worker).policyChanged(worker);
             case Task.TakenOver(var holder, var offer) -> holder.offerTaken(offer);
             case Task.ResumePublishers(var backpressure) ->
                     throttled.backpressureReleased(backpressure);
@@ -71,8 +71,8 @@ final class TaskRunner implements Mailbox.Reader {
         }
     }
 
-    private static Session sessionOf(Member member) {
-        return (Session) member.recipient();
+    private static Session sessionOf(Worker worker) {
+        return (Session) worker.recipient();
     }
 
     private void committed() {

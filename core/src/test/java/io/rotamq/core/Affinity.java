@@ -4,7 +4,7 @@ import static io.rotamq.core.port.GroupSettings.StrategyName.STICKY;
 
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.HashMap;
 import java.util.List;
@@ -12,15 +12,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is given what, for the strategies that promise it: {@code sticky} one member per publishing
+ * Who is given what, for the strategies that promise it: {@code sticky} one worker per publishing
  * connection, {@code failover} and {@code exclusive} one for all, as long as it is there; the
- * hashes and {@code key_shared} one owner per key as long as the group's members are the same.
+ * hashes and {@code key_shared} one owner per key as long as the group's workers are the same.
  */
 final class Affinity {
     private final Simulation simulation;
     private final Map<Object, Owner> owners = new HashMap<>();
 
-    /** When the members of a group that are there last changed: a step. */
+    /** When the workers of a group that are there last changed: a step. */
     private final Map<SubscriptionFilter, Integer> changes = new HashMap<>();
 
     /** How often they did. */
@@ -36,17 +36,17 @@ final class Affinity {
     private record Of(Group group, int rules, @Nullable Object what) {}
 
     /**
-     * @param epoch of the member's window: another one means another connection
+     * @param epoch of the worker's window: another one means another connection
      * @param since step at which its latest message was published
      * @param counted whether that was of QoS 1 or 2
      */
-    private record Owner(Member member, long epoch, int since, boolean counted) {
+    private record Owner(Worker worker, long epoch, int since, boolean counted) {
         boolean stays() {
-            return !member.hasLeft() && member.recipient().window().epoch() == epoch;
+            return !worker.hasLeft() && worker.recipient().window().epoch() == epoch;
         }
     }
 
-    /** A member comes, goes, or subscribes anew. */
+    /** A worker comes, goes, or subscribes anew. */
     void changes(SubscriptionFilter filter) {
         changes.put(filter, simulation.step);
         changed.merge(filter, 1, Integer::sum);
@@ -92,7 +92,7 @@ final class Affinity {
         }
     }
 
-    /** A member that is away and keeps its turn owns what it can keep, others the rest. */
+    /** A worker that is away and keeps its turn owns what it can keep, others the rest. */
     private boolean isKept(PolicyModel regime, Group group, Published message) {
         if (regime.isSkipping()) {
             return false;
@@ -103,7 +103,7 @@ final class Affinity {
             return true;
         }
         for (int i = 0; i < group.roster().size(); i++) {
-            if (!group.roster().member(i).recipient().isOnline()) {
+            if (!group.roster().worker(i).recipient().isOnline()) {
                 return true;
             }
         }
@@ -114,7 +114,7 @@ final class Affinity {
         Owner owner = owners.get(of);
         if (owner != null) {
             tried++;
-            boolean other = owner.member().recipient() != to.core && owner.stays();
+            boolean other = owner.worker().recipient() != to.core && owner.stays();
             if (other && regime.strategy() == STICKY && owner.counted() != message.qos > 0) {
                 // Its first messages of QoS 0 and of QoS 1, picked for by two shards at once.
                 owners.remove(of);
@@ -128,7 +128,7 @@ final class Affinity {
                     "%s goes to %s although %s is there",
                     message,
                     to,
-                    owner.member().recipient().clientId());
+                    owner.worker().recipient().clientId());
         }
         if (!isLate(of.group(), message)) {
             owns(of, message, to);
@@ -136,7 +136,7 @@ final class Affinity {
     }
 
     /**
-     * Whether it may have been chosen for by who was a member before, and waited since for the disk
+     * Whether it may have been chosen for by who was a worker before, and waited since for the disk
      * to have the record of a QoS 2 delivery in front of it.
      */
     private boolean isLate(Group group, Published message) {
@@ -150,23 +150,23 @@ final class Affinity {
         if (owner != null && change < Math.min(owner.since(), message.acceptedStep)) {
             tried++;
             simulation.check(
-                    owner.member().recipient() == to.core,
+                    owner.worker().recipient() == to.core,
                     "%s goes to %s although %s owns it",
                     message,
                     to,
-                    owner.member().recipient().clientId());
+                    owner.worker().recipient().clientId());
         }
         owns(of, message, to);
     }
 
     private void owns(Of of, Published message, ModelSession to) {
         Subscription subscription = to.core.subscription(filter(of.group()));
-        Member member = subscription == null ? null : subscription.member();
-        if (member != null) {
+        Worker worker = subscription == null ? null : subscription.worker();
+        if (worker != null) {
             owners.put(
                     of,
                     new Owner(
-                            member,
+                            worker,
                             to.core.window().epoch(),
                             message.acceptedStep,
                             message.qos > 0));

@@ -3,7 +3,7 @@ package io.rotamq.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import java.util.ArrayList;
@@ -19,8 +19,8 @@ class BacklogQueueOrderTest {
     @ValueSource(ints = {1, 2})
     void aFullOwnerHoldsUpNobodyElse(int shards) {
         SharedWorld world = new SharedWorld(shards, SharedWorld.settings(StrategyName.HASH_TOPIC));
-        TestPeer a = world.member("a", 1);
-        TestPeer b = world.member("b", 10);
+        TestPeer a = world.worker("a", 1);
+        TestPeer b = world.worker("b", 10);
         for (int number = 1; number <= 10; number++) {
             world.publish("a-or-b" + number, number);
         }
@@ -42,8 +42,8 @@ class BacklogQueueOrderTest {
             names = {"STICKY", "HASH_CLIENTID", "HASH_TOPIC", "FAILOVER"})
     void aStreamWaitsInOrderForItsOwner(StrategyName strategy) {
         SharedWorld world = new SharedWorld(2, SharedWorld.settings(strategy));
-        TestPeer a = world.member("a", 1);
-        TestPeer b = world.member("b", 1);
+        TestPeer a = world.worker("a", 1);
+        TestPeer b = world.worker("b", 1);
         world.publish("x", 1, 2, 3, 4);
         TestPeer owner = a.received.isEmpty() ? b : a;
         TestPeer other = owner == a ? b : a;
@@ -89,11 +89,11 @@ class BacklogQueueOrderTest {
     @ValueSource(ints = {1, 2})
     void whatWaitsForAnOwnerIsChosenForAnewWhenSomebodyJoins(int shards) {
         SharedWorld world = new SharedWorld(shards, SharedWorld.settings(StrategyName.HASH_TOPIC));
-        world.member("a", 1);
+        world.worker("a", 1);
         for (int number = 1; number <= 12; number++) {
             world.publish("topic" + number, number);
         }
-        TestPeer b = world.member("b", 20);
+        TestPeer b = world.worker("b", 20);
         world.run();
         assertThat(numbers(b)).as("what is b's now").isSorted().hasSizeBetween(2, 10);
         assertThat(world.group().pending()).isEqualTo(11 - b.received.size());
@@ -107,10 +107,10 @@ class BacklogQueueOrderTest {
                         shards,
                         SharedWorld.settings(
                                 StrategyName.HASH_TOPIC,
-                                OfflineMembers.SKIP,
+                                OfflineWorkers.SKIP,
                                 Overflow.DROP_OLDEST,
                                 1_000));
-        TestPeer a = world.member("a", 1);
+        TestPeer a = world.worker("a", 1);
         world.publish("x", 1);
         world.publisher.publish("k/y", 1, 2, 1);
         world.publish("z", 3);

@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member that takes nothing must not hold up what others may have. While one client does nothing
+ * A worker that takes nothing must not hold up what others may have. While one client does nothing
  * and all others did what they could, whatever still waits must be waiting for that client: when it
- * works again, and the members are the same, it is the one that gets it.
+ * works again, and the workers are the same, it is the one that gets it.
  */
 final class BlockingChecker {
     private final Simulation simulation;
@@ -55,7 +55,7 @@ final class BlockingChecker {
 
     /**
      * Whether something of an earlier connection of its publisher waits: all connections of a
-     * client are one line, though each may have a member of its own.
+     * client are one line, though each may have a worker of its own.
      */
     private boolean isOfLaterConnection(Group group, ExpectedDelivery obligation) {
         Published message = obligation.message;

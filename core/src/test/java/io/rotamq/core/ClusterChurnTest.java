@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.share.GroupSnapshot.ConnectionSnapshot;
-import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
+import io.rotamq.core.share.GroupSnapshot.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,8 +22,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three nodes whose members come, go and get stuck, while streams break and the registry's news are
- * lost, in an order that a seed chooses. In the end each message has reached one member of the
+ * Three nodes whose workers come, go and get stuck, while streams break and the registry's news are
+ * lost, in an order that a seed chooses. In the end each message has reached one worker of the
  * group and each plain subscriber once, but for what a counter says.
  */
 class ClusterChurnTest {
@@ -40,7 +40,7 @@ class ClusterChurnTest {
     };
 
     @Test
-    void eachMessageReachesOneMemberAndEachPlainSubscriberOnceOrIsCounted() {
+    void eachMessageReachesOneWorkerAndEachPlainSubscriberOnceOrIsCounted() {
         for (long seed = 1; seed <= 60; seed++) {
             new Run(seed).run();
         }
@@ -50,7 +50,7 @@ class ClusterChurnTest {
         private final long seed;
         private final Random random;
         private final ClusterWorld world;
-        private final List<Place> members = new ArrayList<>();
+        private final List<Place> workers = new ArrayList<>();
         private final Map<String, ClusterClient> plain = new HashMap<>();
         private final Map<String, ClusterClient> publishers = new HashMap<>();
         private final Set<String> cuts = new HashSet<>();
@@ -84,12 +84,12 @@ class ClusterChurnTest {
             this.random = new Random(seed);
             StrategyName strategy = STRATEGIES[(int) (seed % STRATEGIES.length)];
             GroupSettings settings =
-                    SharedWorld.settings(strategy, OfflineMembers.SKIP, Overflow.SLOW, 1_000);
+                    SharedWorld.settings(strategy, OfflineWorkers.SKIP, Overflow.SLOW, 1_000);
             GroupSettings roomy =
                     new GroupSettings(
                             "test",
                             settings.choice(),
-                            settings.offlineMembers(),
+                            settings.offlineWorkers(),
                             GroupSettings.DEFAULTS.backlog(),
                             100,
                             GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
@@ -116,19 +116,19 @@ class ClusterChurnTest {
         }
 
         private void join(String node) {
-            String id = "member-" + members.size();
+            String id = "member-" + workers.size();
             ClusterClient client = new ClusterClient(world.box(node).node, random.nextInt(2), id);
             client.connect(1 + random.nextInt(10), 3_600).subscribe(GROUP, 1);
-            members.add(new Place(node, id, client));
+            workers.add(new Place(node, id, client));
         }
 
         private void act() {
             switch (random.nextInt(20)) {
                 case 0 -> join(node());
-                case 1 -> come(members.get(random.nextInt(members.size())));
-                case 2 -> go(members.get(random.nextInt(members.size())));
-                case 3 -> members.get(random.nextInt(members.size())).client.stuck();
-                case 4 -> members.get(random.nextInt(members.size())).client.unstuck();
+                case 1 -> come(workers.get(random.nextInt(workers.size())));
+                case 2 -> go(workers.get(random.nextInt(workers.size())));
+                case 3 -> workers.get(random.nextInt(workers.size())).client.stuck();
+                case 4 -> workers.get(random.nextInt(workers.size())).client.unstuck();
                 case 5 -> cut(node(), node());
                 case 6, 7 -> heal();
                 case 8 -> world.box(node()).registry.loseWatch();
@@ -156,42 +156,42 @@ class ClusterChurnTest {
             cuts.clear();
         }
 
-        private void go(Place member) {
-            if (member.there) {
-                member.there = false;
-                member.collect();
-                member.client.drop();
+        private void go(Place worker) {
+            if (worker.there) {
+                worker.there = false;
+                worker.collect();
+                worker.client.drop();
             }
         }
 
-        private void come(Place member) {
-            if (!member.there) {
-                member.there = true;
-                member.client = new ClusterClient(world.box(member.node).node, 0, member.id);
-                member.client.connect(1 + random.nextInt(10), 3_600);
+        private void come(Place worker) {
+            if (!worker.there) {
+                worker.there = true;
+                worker.client = new ClusterClient(world.box(worker.node).node, 0, worker.id);
+                worker.client.connect(1 + random.nextInt(10), 3_600);
             }
         }
 
         private void calm() {
             heal();
-            members.forEach(this::come);
-            members.forEach(member -> member.client.unstuck());
+            workers.forEach(this::come);
+            workers.forEach(worker -> worker.client.unstuck());
             world.pass(10_000);
-            members.forEach(member -> member.client.unstuck());
+            workers.forEach(worker -> worker.client.unstuck());
             world.pass(2_000);
         }
 
         private void check() {
             String run = "seed " + seed;
             Map<String, Integer> copies = new HashMap<>();
-            for (Place member : members) {
-                member.collect();
-                member.received.forEach(message -> copies.merge(message, 1, Integer::sum));
+            for (Place worker : workers) {
+                worker.collect();
+                worker.received.forEach(message -> copies.merge(message, 1, Integer::sum));
             }
             long twice = copies.values().stream().mapToLong(n -> n - 1).sum();
             assertThat(world.dropped()).as(run).isZero();
             assertThat(copies).as(run + ": everything arrived").hasSize(published);
-            // What a member had in its hands when it was lost may be delivered anew, too.
+            // What a worker had in its hands when it was lost may be delivered anew, too.
             long redelivered = world.total(Counter.SHARED_REDISPATCHED);
             assertThat(twice)
                     .as(run + ": copies")
@@ -211,7 +211,7 @@ class ClusterChurnTest {
                     publishers.values().stream().mapToLong(client -> client.answers.size()).sum();
             assertThat(acknowledged).as(run).isEqualTo(published);
             world.boxes().forEach(box -> assertThat(box.open()).as(run + box.name).isZero());
-            world.boxes().forEach(this::noMemberLooksBusy);
+            world.boxes().forEach(this::noWorkerLooksBusy);
             world.boxes()
                     .forEach(
                             box ->
@@ -223,13 +223,13 @@ class ClusterChurnTest {
         }
 
         /** Whoever is idle must not be passed over for long, whatever a node believed of it. */
-        private void noMemberLooksBusy(ClusterWorld.Box box) {
+        private void noWorkerLooksBusy(ClusterWorld.Box box) {
             box.node.forEachGroup(
                     group -> {
-                        for (MemberSnapshot member : group.snapshot().members()) {
-                            String who = "seed " + seed + ": " + member + " at " + box.name;
+                        for (WorkerSnapshot worker : group.snapshot().workers()) {
+                            String who = "seed " + seed + ": " + worker + " at " + box.name;
                             ConnectionSnapshot connection =
-                                    Objects.requireNonNull(member.connection(), who);
+                                    Objects.requireNonNull(worker.connection(), who);
                             assertThat(2 * connection.used())
                                     .as(who)
                                     .isLessThanOrEqualTo(connection.window());

@@ -6,7 +6,7 @@ import io.rotamq.core.ClusterWorld.Box;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.MemoryStore;
@@ -24,20 +24,20 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ClusterDurableTest {
     private static final String GROUP = "$share/g/t";
 
-    private ClusterWorld world = world(OfflineMembers.SKIP);
+    private ClusterWorld world = world(OfflineWorkers.SKIP);
 
-    private static ClusterWorld world(OfflineMembers offline) {
+    private static ClusterWorld world(OfflineWorkers offline) {
         GroupSettings settings =
                 SharedWorld.settings(
                         StrategyName.ROUND_ROBIN_PER_GROUP, offline, Overflow.SLOW, 1_000);
         return new ClusterWorld(1, 2, settings, true, "n1", "n2");
     }
 
-    private static ClusterClient member(ClusterWorld world, String node, String id) {
-        ClusterClient member = world.box(node).client(0, id).subscribe(GROUP, 2);
+    private static ClusterClient worker(ClusterWorld world, String node, String id) {
+        ClusterClient worker = world.box(node).client(0, id).subscribe(GROUP, 2);
         world.settle();
-        member.answers();
-        return member;
+        worker.answers();
+        return worker;
     }
 
     private static ClusterClient publisher(ClusterWorld world, String node) {
@@ -63,18 +63,18 @@ class ClusterDurableTest {
     }
 
     @Test
-    void aMessageIsStoredWhereItsMemberIsAndNowhereElseOnceItIsThere() {
-        ClusterClient member = member(world, "n2", "member").stuck();
+    void aMessageIsStoredWhereItsWorkerIsAndNowhereElseOnceItIsThere() {
+        ClusterClient worker = worker(world, "n2", "member").stuck();
         ClusterClient publisher = publisher(world, "n1");
         publisher.publish("t", 1, "1");
         publisher.publish("t", 2, "2");
         world.settle();
         assertThat(publisher.answers()).containsExactly("PUBACK 1", "PUBREC 2");
-        assertThat(member.news()).containsExactly("1", "2");
+        assertThat(worker.news()).containsExactly("1", "2");
         assertThat(entries(world.box("n1"), Kind.MESSAGE)).isZero();
         assertThat(entries(world.box("n1"), Kind.BACKLOG)).isZero();
         assertThat(entries(world.box("n2"), Kind.DELIVERY)).isEqualTo(2);
-        member.unstuck();
+        worker.unstuck();
         world.settle();
         nothingIsLeft();
     }
@@ -122,9 +122,9 @@ class ClusterDurableTest {
     }
 
     @Test
-    void theBacklogOfAGroupWhoseMembersAreElsewhereOutlivesTheProcess() {
-        ClusterClient member = member(world, "n2", "member");
-        member.drop();
+    void theBacklogOfAGroupWhoseWorkersAreElsewhereOutlivesTheProcess() {
+        ClusterClient worker = worker(world, "n2", "member");
+        worker.drop();
         world.settle();
         ClusterClient publisher = publisher(world, "n1");
         for (int i = 1; i <= 3; i++) {
@@ -148,8 +148,8 @@ class ClusterDurableTest {
     @Test
     void theBacklogOfAGroupThatNobodyKnowsAnyMoreIsDroppedAndCounted() {
         world = new ClusterWorld(1, 2, GroupSettings.DEFAULTS, false, "n1", "n2");
-        ClusterClient member = member(world, "n2", "member");
-        member.drop();
+        ClusterClient worker = worker(world, "n2", "member");
+        worker.drop();
         world.settle();
         publisher(world, "n1").publish("t", 1, "m");
         world.settle();
@@ -172,7 +172,7 @@ class ClusterDurableTest {
     @CsvSource({"n1, false", "n1, true", "n2, false", "n2, true"})
     void atQos2TheReceiptDecidesWhetherAMessageIsSentAgainAfterACrash(
             String node, boolean arrived) {
-        ClusterClient member = member(world, "n2", "member");
+        ClusterClient worker = worker(world, "n2", "member");
         world.pass(500);
         world.links.lose(
                 arrived ? Frame.Answer.class::isInstance : Frame.Directed.class::isInstance);
@@ -186,16 +186,16 @@ class ClusterDurableTest {
         world.pass(3_000);
         ClusterClient again = world.box("n2").client(0, "member");
         world.pass(3_000);
-        assertThat(member.received.size() + again.received.size()).isEqualTo(1);
+        assertThat(worker.received.size() + again.received.size()).isEqualTo(1);
         assertThat(world.dropped()).isZero();
         nothingIsLeft();
     }
 
     @Test
-    void theShareOfAMemberThatKeepsItsTurnWaitsAtItsNode() {
-        ClusterWorld keeping = world(OfflineMembers.KEEP);
-        ClusterClient here = member(keeping, "n1", "here");
-        ClusterClient away = member(keeping, "n2", "away");
+    void theShareOfAWorkerThatKeepsItsTurnWaitsAtItsNode() {
+        ClusterWorld keeping = world(OfflineWorkers.KEEP);
+        ClusterClient here = worker(keeping, "n1", "here");
+        ClusterClient away = worker(keeping, "n2", "away");
         away.drop();
         keeping.settle();
         ClusterClient publisher = publisher(keeping, "n1");
@@ -212,13 +212,13 @@ class ClusterDurableTest {
     }
 
     @Test
-    void aRuleThatIsSetWhileRunningKeepsTheTurnsOfMembersElsewhere() {
-        ClusterClient here = member(world, "n1", "here");
-        ClusterClient away = member(world, "n2", "away");
+    void aRuleThatIsSetWhileRunningKeepsTheTurnsOfWorkersElsewhere() {
+        ClusterClient here = worker(world, "n1", "here");
+        ClusterClient away = worker(world, "n2", "away");
         GroupSettings keep =
                 SharedWorld.settings(
                         StrategyName.ROUND_ROBIN_PER_GROUP,
-                        OfflineMembers.KEEP,
+                        OfflineWorkers.KEEP,
                         Overflow.SLOW,
                         1_000);
         away.drop();

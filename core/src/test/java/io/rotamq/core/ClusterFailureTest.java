@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of messages between nodes when members or nodes cannot take them. */
+/** What becomes of messages between nodes when workers or nodes cannot take them. */
 class ClusterFailureTest {
     private static final String GROUP = "$share/g/t";
 
@@ -17,11 +17,11 @@ class ClusterFailureTest {
     private final ClusterClient publisher = world.box("n1").client(1, "publisher");
     private int sent;
 
-    private ClusterClient member(String node, String id, int qos) {
-        ClusterClient member = world.box(node).client(0, id).subscribe(GROUP, qos);
+    private ClusterClient worker(String node, String id, int qos) {
+        ClusterClient worker = world.box(node).client(0, id).subscribe(GROUP, qos);
         world.settle();
-        assertThat(member.answers()).containsExactly("SUBACK " + qos);
-        return member;
+        assertThat(worker.answers()).containsExactly("SUBACK " + qos);
+        return worker;
     }
 
     private ClusterClient stuck(String node, String id, int window) {
@@ -52,27 +52,27 @@ class ClusterFailureTest {
     }
 
     @Test
-    void deliversAtTheLowerQosWithTheIdentifierOfTheMember() {
-        List<ClusterClient> members = new ArrayList<>();
+    void deliversAtTheLowerQosWithTheIdentifierOfTheWorker() {
+        List<ClusterClient> workers = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
             String node = i % 2 == 0 ? "n1" : "n2";
             int qos = i / 2;
-            ClusterClient member = world.box(node).client(i % 2, "m" + i);
-            members.add(member.subscribe(GROUP, qos, 10 + i));
+            ClusterClient worker = world.box(node).client(i % 2, "m" + i);
+            workers.add(worker.subscribe(GROUP, qos, 10 + i));
             world.settle();
         }
         publish(2, 12);
         for (int i = 0; i < 6; i++) {
             String terms = i / 2 + "[" + (10 + i) + "]";
-            assertThat(members.get(i).terms).containsExactly(terms, terms);
+            assertThat(workers.get(i).terms).containsExactly(terms, terms);
         }
         assertThat(publisher.answers()).hasSize(12).allMatch(a -> a.startsWith("PUBREC"));
     }
 
     @Test
-    void whatIsForAMemberThatUnsubscribedMeanwhileGoesToSomebodyElse() {
-        ClusterClient leaver = member("n2", "leaver", 1);
-        ClusterClient stayer = member("n3", "stayer", 1);
+    void whatIsForAWorkerThatUnsubscribedMeanwhileGoesToSomebodyElse() {
+        ClusterClient leaver = worker("n2", "leaver", 1);
+        ClusterClient stayer = worker("n3", "stayer", 1);
         world.links.hold("n1", "n2");
         publish(1, 4);
         assertThat(stayer.news()).hasSize(2);
@@ -90,8 +90,8 @@ class ClusterFailureTest {
 
     @Test
     void atQos0TooADefiniteRefusalMovesTheMessage() {
-        ClusterClient leaver = member("n2", "leaver", 0);
-        ClusterClient stayer = member("n3", "stayer", 0);
+        ClusterClient leaver = worker("n2", "leaver", 0);
+        ClusterClient stayer = worker("n3", "stayer", 0);
         world.links.hold("n1", "n2");
         publish(0, 4);
         leaver.unsubscribe(GROUP);
@@ -102,7 +102,7 @@ class ClusterFailureTest {
     }
 
     @Test
-    void whatAFullMemberCannotTakeWaitsHereUntilItHasRoom() {
+    void whatAFullWorkerCannotTakeWaitsHereUntilItHasRoom() {
         ClusterClient stuck = stuck("n2", "stuck", 3);
         publish(1, 10);
         assertThat(stuck.news()).isEqualTo(numbers(0, 3));
@@ -117,7 +117,7 @@ class ClusterFailureTest {
     }
 
     @Test
-    void twoNodesThatFillOneMemberBothHearOfItsRoom() {
+    void twoNodesThatFillOneWorkerBothHearOfItsRoom() {
         ClusterClient stuck = stuck("n2", "stuck", 4);
         ClusterClient other = world.box("n3").client(0, "other");
         world.settle();
@@ -136,8 +136,8 @@ class ClusterFailureTest {
     }
 
     @Test
-    void aGroupWhoseMembersAreAllAwayElsewhereHasABacklogHere() {
-        ClusterClient away = member("n2", "away", 1);
+    void aGroupWhoseWorkersAreAllAwayElsewhereHasABacklogHere() {
+        ClusterClient away = worker("n2", "away", 1);
         away.drop();
         world.settle();
         publish(1, 5);
@@ -150,8 +150,8 @@ class ClusterFailureTest {
 
     @Test
     void aLostAnswerAtQos1GivesTheMessageToAnotherAndIsCounted() {
-        ClusterClient first = member("n2", "first", 1);
-        ClusterClient second = member("n3", "second", 1);
+        ClusterClient first = worker("n2", "first", 1);
+        ClusterClient second = worker("n3", "second", 1);
         world.links.lose(frame -> frame instanceof Frame.Answer);
         publish(1, 1);
         world.links.lose(null);
@@ -167,8 +167,8 @@ class ClusterFailureTest {
 
     @Test
     void aLostAnswerAtQos0IsCountedAndNothingElse() {
-        ClusterClient first = member("n2", "first", 0);
-        ClusterClient second = member("n3", "second", 0);
+        ClusterClient first = worker("n2", "first", 0);
+        ClusterClient second = worker("n3", "second", 0);
         world.links.lose(frame -> frame instanceof Frame.Answer);
         publish(0, 1);
         world.links.lose(null);
@@ -181,8 +181,8 @@ class ClusterFailureTest {
 
     @Test
     void atQos2TheSameNodeIsAskedAgainAndRecognisesTheMessage() {
-        ClusterClient first = member("n2", "first", 2);
-        ClusterClient second = member("n3", "second", 2);
+        ClusterClient first = worker("n2", "first", 2);
+        ClusterClient second = worker("n3", "second", 2);
         world.links.lose(frame -> frame instanceof Frame.Answer);
         publish(2, 1);
         world.links.lose(null);
@@ -202,7 +202,7 @@ class ClusterFailureTest {
 
     @Test
     void atQos2WhatDidNotArriveArrivesWhenTheStreamComesBack() {
-        ClusterClient first = member("n2", "first", 2);
+        ClusterClient first = worker("n2", "first", 2);
         world.links.hold("n1", "n2");
         publish(2, 1);
         world.links.cut("n1", "n2");
@@ -216,8 +216,8 @@ class ClusterFailureTest {
 
     @Test
     void atQos2AMessageForANodeThatDiesWaitsUntilThatSaysWhetherItHasArrived() {
-        member("n2", "first", 2);
-        ClusterClient second = member("n3", "second", 2);
+        worker("n2", "first", 2);
+        ClusterClient second = worker("n3", "second", 2);
         world.links.hold("n1", "n2");
         publish(2, 1);
         ClusterWorld.Box killed = world.box("n2");
@@ -236,8 +236,8 @@ class ClusterFailureTest {
 
     @Test
     void aNodeThatIsKilledLosesItsTurnAndQos1GoesToOthersAtOnce() {
-        member("n2", "first", 1);
-        ClusterClient second = member("n3", "second", 1);
+        worker("n2", "first", 1);
+        ClusterClient second = worker("n3", "second", 1);
         world.links.hold("n1", "n2");
         publish(1, 4);
         assertThat(second.news()).hasSize(2);
@@ -253,8 +253,8 @@ class ClusterFailureTest {
 
     @Test
     void aNodeThatStandsStillIsNotAskedAgainUntilItIsHeard() {
-        ClusterClient first = member("n2", "first", 1);
-        ClusterClient second = member("n3", "second", 1);
+        ClusterClient first = worker("n2", "first", 1);
+        ClusterClient second = worker("n3", "second", 1);
         world.pause("n2");
         publish(1, 4);
         world.pass(2_500);
@@ -273,7 +273,7 @@ class ClusterFailureTest {
 
     @Test
     void acknowledgementsWaitForTheOtherNodeAndLeaveInOrder() {
-        member("n2", "first", 1);
+        worker("n2", "first", 1);
         ClusterClient local = world.box("n1").client(0, "local").subscribe("u", 1);
         world.settle();
         world.links.hold("n1", "n2");
@@ -325,8 +325,8 @@ class ClusterFailureTest {
 
     @Test
     void aPeerThatTakesNoMoreIsPassedOver() {
-        ClusterClient first = member("n2", "first", 1);
-        ClusterClient second = member("n3", "second", 1);
+        ClusterClient first = worker("n2", "first", 1);
+        ClusterClient second = worker("n3", "second", 1);
         world.links.hold("n1", "n2");
         world.links.bound(2);
         for (int i = 0; i < 10; i++) {
@@ -345,7 +345,7 @@ class ClusterFailureTest {
 
     @Test
     void whoWasNotAnsweredAsksAgainAndIsAnsweredAsBefore() {
-        ClusterClient first = member("n2", "first", 2);
+        ClusterClient first = worker("n2", "first", 2);
         ClusterClient plain = world.box("n2").client(1, "plain").subscribe("t", 1);
         world.settle();
         world.links.lose(frame -> frame instanceof Frame.Answer);
@@ -375,7 +375,7 @@ class ClusterFailureTest {
     }
 
     @Test
-    void aMemberWhoseRoomWasLostOnTheWayIsTriedAfterAWhile() {
+    void aWorkerWhoseRoomWasLostOnTheWayIsTriedAfterAWhile() {
         ClusterClient stuck = stuck("n2", "stuck", 3);
         publish(1, 10);
         assertThat(stuck.news()).hasSize(3);

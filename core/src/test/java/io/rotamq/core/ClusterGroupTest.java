@@ -9,18 +9,18 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Groups whose members are on several nodes. */
+/** Groups whose workers are on several nodes. */
 class ClusterGroupTest {
     private static final String GROUP = "$share/g/t";
 
     private final ClusterWorld world = new ClusterWorld(2, "n1", "n2", "n3");
     private int sent;
 
-    private ClusterClient member(String node, int shard, String id) {
-        ClusterClient member = world.box(node).client(shard, id).subscribe(GROUP, 1);
+    private ClusterClient worker(String node, int shard, String id) {
+        ClusterClient worker = world.box(node).client(shard, id).subscribe(GROUP, 1);
         world.settle();
-        assertThat(member.answers()).containsExactly("SUBACK 1");
-        return member;
+        assertThat(worker.answers()).containsExactly("SUBACK 1");
+        return worker;
     }
 
     private ClusterClient publisher(String node) {
@@ -37,11 +37,11 @@ class ClusterGroupTest {
     }
 
     /** Who got the messages from that number on, in their order. */
-    private static String turns(int from, int to, ClusterClient... members) {
+    private static String turns(int from, int to, ClusterClient... workers) {
         StringBuilder turns = new StringBuilder();
         for (int i = from; i < to; i++) {
-            for (int m = 0; m < members.length; m++) {
-                if (members[m].received.contains(String.valueOf(i))) {
+            for (int m = 0; m < workers.length; m++) {
+                if (workers[m].received.contains(String.valueOf(i))) {
                     turns.append((char) ('A' + m));
                 }
             }
@@ -50,18 +50,18 @@ class ClusterGroupTest {
     }
 
     @Test
-    void ownMembersComeFirstThenThoseOfOtherNodesByName() {
+    void ownWorkersComeFirstThenThoseOfOtherNodesByName() {
         String[] ids = {"a/b c", "b", "c", "d".repeat(65_000), "e"};
         // They join in another order than that of the nodes.
-        ClusterClient e = member("n3", 0, ids[4]);
-        ClusterClient a = member("n1", 0, ids[0]);
-        ClusterClient d = member("n2", 1, ids[3]);
-        ClusterClient b = member("n1", 1, ids[1]);
-        ClusterClient c = member("n1", 0, ids[2]);
+        ClusterClient e = worker("n3", 0, ids[4]);
+        ClusterClient a = worker("n1", 0, ids[0]);
+        ClusterClient d = worker("n2", 1, ids[3]);
+        ClusterClient b = worker("n1", 1, ids[1]);
+        ClusterClient c = worker("n1", 0, ids[2]);
         publish(publisher("n1"), 1_000);
         assertThat(turns(0, 20, a, b, c, d, e)).isEqualTo("ABCDE".repeat(4));
-        for (ClusterClient member : List.of(a, b, c, d, e)) {
-            assertThat(member.received).hasSize(200).doesNotHaveDuplicates();
+        for (ClusterClient worker : List.of(a, b, c, d, e)) {
+            assertThat(worker.received).hasSize(200).doesNotHaveDuplicates();
         }
         publish(publisher("n2"), 10);
         assertThat(turns(1_000, 1_010, a, b, c, d, e)).isEqualTo("DABCE".repeat(2));
@@ -71,8 +71,8 @@ class ClusterGroupTest {
 
     @Test
     void aMessageCrossesOnceAndNobodyAsksTheRegistry() {
-        ClusterClient d = member("n2", 1, "d");
-        ClusterClient e = member("n3", 0, "e");
+        ClusterClient d = worker("n2", 1, "d");
+        ClusterClient e = worker("n3", 0, "e");
         ClusterClient publisher = publisher("n1");
         world.links.sent(Frame.class);
         long writes = world.registries.writes();
@@ -90,8 +90,8 @@ class ClusterGroupTest {
 
     @Test
     void plainSubscribersGetEachMessageOnceBesideTheGroups() {
-        ClusterClient b = member("n2", 1, "b");
-        ClusterClient c = member("n3", 0, "c");
+        ClusterClient b = worker("n2", 1, "b");
+        ClusterClient c = worker("n3", 0, "c");
         ClusterClient plain = world.box("n2").client(0, "plain").subscribe("t", 1);
         List<ClusterClient> others = new ArrayList<>();
         for (String node : List.of("n1", "n2", "n3")) {
@@ -115,21 +115,21 @@ class ClusterGroupTest {
     }
 
     @Test
-    void membersShareAlikeWhereverItIsPublished() {
-        List<ClusterClient> members = new ArrayList<>();
-        IntStream.range(0, 3).forEach(i -> members.add(member("n1", i % 2, "m" + i)));
-        members.add(member("n2", 0, "m3"));
-        members.add(member("n3", 0, "m4"));
+    void workersShareAlikeWhereverItIsPublished() {
+        List<ClusterClient> workers = new ArrayList<>();
+        IntStream.range(0, 3).forEach(i -> workers.add(worker("n1", i % 2, "m" + i)));
+        workers.add(worker("n2", 0, "m3"));
+        workers.add(worker("n3", 0, "m4"));
         ClusterClient[] publishers = {publisher("n1"), publisher("n2"), publisher("n3")};
         publishInProportion(publishers, 350);
-        members.forEach(
+        workers.forEach(
                 m -> assertThat(m.received.size()).isBetween(350 * 14 / 5 - 9, 350 * 14 / 5 + 9));
         for (int i = 5; i < 8; i++) {
-            members.add(member("n3", i % 2, "m" + i));
+            workers.add(worker("n3", i % 2, "m" + i));
         }
-        members.forEach(ClusterClient::news);
+        workers.forEach(ClusterClient::news);
         publishInProportion(publishers, 400);
-        members.forEach(
+        workers.forEach(
                 m -> assertThat(m.received.size()).isBetween(400 * 14 / 8 - 7, 400 * 14 / 8 + 7));
     }
 
@@ -143,8 +143,8 @@ class ClusterGroupTest {
     }
 
     @Test
-    void aStuckMemberOfAnotherNodeHoldsItsWindowAndNoMore() {
-        ClusterClient a = member("n1", 0, "a");
+    void aStuckWorkerOfAnotherNodeHoldsItsWindowAndNoMore() {
+        ClusterClient a = worker("n1", 0, "a");
         ClusterClient stuck =
                 new ClusterClient(world.box("n2").node, 0, "stuck").connect(10, 3_600).stuck();
         stuck.subscribe(GROUP, 1);
@@ -162,14 +162,14 @@ class ClusterGroupTest {
     }
 
     @Test
-    void aNodeThatGoesDownDoesNotWaitForAStuckMemberAndLeavesItsBacklogToAnother() {
-        ClusterClient member = member("n2", 1, "m");
-        member.stuck();
+    void aNodeThatGoesDownDoesNotWaitForAStuckWorkerAndLeavesItsBacklogToAnother() {
+        ClusterClient worker = worker("n2", 1, "m");
+        worker.stuck();
         publish(publisher("n1"), 300);
-        assertThat(member.received).hasSizeLessThan(300);
+        assertThat(worker.received).hasSizeLessThan(300);
         world.stop("n1");
-        member.unstuck();
+        worker.unstuck();
         world.settle();
-        assertThat(member.received).hasSize(300).doesNotHaveDuplicates();
+        assertThat(worker.received).hasSize(300).doesNotHaveDuplicates();
     }
 }

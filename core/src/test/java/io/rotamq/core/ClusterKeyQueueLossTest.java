@@ -20,8 +20,8 @@ class ClusterKeyQueueLossTest {
     private String keeper = "";
 
     @BeforeEach
-    void allMembersHaveSomethingToDo() {
-        NODES.forEach(node -> pool.member(node, "at-" + node));
+    void allWorkersHaveSomethingToDo() {
+        NODES.forEach(node -> pool.worker(node, "at-" + node));
         keeper = pool.keeper();
         followers.remove(keeper);
         publishEachKey();
@@ -37,12 +37,12 @@ class ClusterKeyQueueLossTest {
         pool.settle();
     }
 
-    private List<String> held(String member) {
-        ClusterClient client = pool.members.get(member);
+    private List<String> held(String worker) {
+        ClusterClient client = pool.workers.get(worker);
         return client == null ? List.of() : client.unacknowledged();
     }
 
-    /** Members that are left acknowledge one message after the other. */
+    /** Workers that are left acknowledge one message after the other. */
     private void everyKeyGoesOn(int last) {
         pool.finish();
         assertThat(pool.received)
@@ -59,13 +59,13 @@ class ClusterKeyQueueLossTest {
         publishEachKey();
         List<String> after = new ArrayList<>();
         followers.forEach(node -> after.addAll(held("at-" + node)));
-        // The keys of the dead node's member are free, and no others.
+        // The keys of the dead node's worker are free, and no others.
         assertThat(after).hasSize(KEYS).containsAll(before);
         everyKeyGoesOn(2);
     }
 
     @Test
-    void keysOfMembersOnANodeThatIsKilledAreFree() {
+    void keysOfWorkersOnANodeThatIsKilledAreFree() {
         publishEachKey();
         loseForGood(followers.getLast());
         everyKeyGoesOn(2);

@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Groups that keep order by key, with members and publishers on several nodes. */
+/** Groups that keep order by key, with workers and publishers on several nodes. */
 class ClusterKeyQueuesTest {
     @Test
     void ofEachKeyOneMessageIsOutInTheWholeCluster() {
         KeyQueueCluster pool = new KeyQueueCluster(1, "n1", "n2", "n3");
         for (String node : List.of("n1", "n2", "n3")) {
-            pool.member(node, "a-" + node);
-            pool.member(node, "b-" + node);
+            pool.worker(node, "a-" + node);
+            pool.worker(node, "b-" + node);
         }
         for (int key = 0; key < 12; key++) {
             pool.publish("n" + (1 + key % 3), "key" + key, 5);
@@ -30,16 +30,16 @@ class ClusterKeyQueuesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aDrainedOwnerTakesMoreMessagesWithoutWaitingForATick(boolean memberOnOwner) {
+    void aDrainedOwnerTakesMoreMessagesWithoutWaitingForATick(boolean workerOnOwner) {
         KeyQueueCluster pool = new KeyQueueCluster(1, "n1", "n2", "n3");
-        pool.member("n1", "worker");
+        pool.worker("n1", "worker");
         String owner = pool.keeper();
         assertThat(owner).isNotEqualTo("n1");
-        if (memberOnOwner) {
-            pool.members.remove("worker").unsubscribe(KeyQueueCluster.GROUP);
-            pool.member(owner, "local");
+        if (workerOnOwner) {
+            pool.workers.remove("worker").unsubscribe(KeyQueueCluster.GROUP);
+            pool.worker(owner, "local");
         }
-        // More keys than the member has room for: an idle member would keep the credit open.
+        // More keys than the worker has room for: an idle worker would keep the credit open.
         for (int key = 0; key < 300; key++) {
             pool.publish("n1", "key" + key, 5);
             pool.settle();
@@ -53,7 +53,7 @@ class ClusterKeyQueuesTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
-    void eachKeyKeepsItsOrderWhileMembersAndNodesComeAndGo(long seed) {
+    void eachKeyKeepsItsOrderWhileWorkersAndNodesComeAndGo(long seed) {
         new Turmoil(seed).run();
     }
 
@@ -69,7 +69,7 @@ class ClusterKeyQueuesTest {
     /** A stopping node's shards and link still run for a moment after its hand-over. */
     private static void stopOwnerAround(int stepsBeforeStop, int stepsAfterHandOver) {
         KeyQueueCluster pool = new KeyQueueCluster(1, "n1", "n2", "n3");
-        pool.member("n1", "worker");
+        pool.worker("n1", "worker");
         String owner = pool.keeper();
         assertThat(owner).isNotEqualTo("n1");
         pool.publish("n1", "key", 1);
@@ -93,7 +93,7 @@ class ClusterKeyQueuesTest {
         pool.allArrived();
     }
 
-    /** Nodes come and go in good order, and members with them. */
+    /** Nodes come and go in good order, and workers with them. */
     private static final class Turmoil {
         private final Random random;
         private final KeyQueueCluster pool;
@@ -121,7 +121,7 @@ class ClusterKeyQueuesTest {
         }
 
         private void join(String node) {
-            pool.member(node, "member-" + ids++);
+            pool.worker(node, "member-" + ids++);
         }
 
         private String node() {
@@ -151,8 +151,8 @@ class ClusterKeyQueuesTest {
 
         private void acknowledge() {
             List<ClusterClient> busy =
-                    pool.members.values().stream()
-                            .filter(member -> !member.unacknowledged().isEmpty())
+                    pool.workers.values().stream()
+                            .filter(worker -> !worker.unacknowledged().isEmpty())
                             .toList();
             if (!busy.isEmpty()) {
                 busy.get(random.nextInt(busy.size())).acknowledgeOne();

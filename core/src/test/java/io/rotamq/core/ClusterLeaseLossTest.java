@@ -37,7 +37,7 @@ class ClusterLeaseLossTest {
         return client;
     }
 
-    private void offlineMember(long expiry) {
+    private void offlineWorker(long expiry) {
         subscriber("n2", "worker", GROUP, expiry).drop();
         world.settle();
     }
@@ -49,9 +49,9 @@ class ClusterLeaseLossTest {
         world.settle();
     }
 
-    private List<String> memberRecords() {
+    private List<String> workerRecords() {
         return world.registries.values().keySet().stream()
-                .filter(key -> RegistryKey.parse(key) instanceof RegistryKey.OfMember)
+                .filter(key -> RegistryKey.parse(key) instanceof RegistryKey.OfWorker)
                 .toList();
     }
 
@@ -71,10 +71,10 @@ class ClusterLeaseLossTest {
         assertThat(world.dropped()).isZero();
     }
 
-    /** n2 cannot announce the member, and so cannot commit the move. */
+    /** n2 cannot announce the worker, and so cannot commit the move. */
     @Test
-    void anUnansweredMoveOfTheOnlyMemberDestroysNoBacklog() {
-        moveTheOnlyMemberToANodeThatLosesItsLease();
+    void anUnansweredMoveOfTheOnlyWorkerDestroysNoBacklog() {
+        moveTheOnlyWorkerToANodeThatLosesItsLease();
         publish("3");
         world.pass(PAST_LEASE);
         world.box("n2").registry.setFull(false);
@@ -84,12 +84,12 @@ class ClusterLeaseLossTest {
         world.pass(PAST_LEASE);
         assertThat(worker.news()).containsExactly("1", "2", "3");
         assertThat(world.dropped()).isZero();
-        assertThat(memberRecords()).hasSize(1);
+        assertThat(workerRecords()).hasSize(1);
     }
 
     @Test
-    void theMemberOfAnUnansweredMoveStaysWithItsBacklogIfItsNewNodeStaysAway() {
-        moveTheOnlyMemberToANodeThatLosesItsLease();
+    void theWorkerOfAnUnansweredMoveStaysWithItsBacklogIfItsNewNodeStaysAway() {
+        moveTheOnlyWorkerToANodeThatLosesItsLease();
         world.kill("n2");
         world.pass(3 * GRACE);
 
@@ -97,7 +97,7 @@ class ClusterLeaseLossTest {
         assertThat(world.dropped()).isZero();
     }
 
-    private void moveTheOnlyMemberToANodeThatLosesItsLease() {
+    private void moveTheOnlyWorkerToANodeThatLosesItsLease() {
         world = new ClusterWorld(1, 2, GroupSettings.DEFAULTS, true, "n1", "n2");
         subscriber("n1", "worker", GROUP, 3_600).drop();
         publish("1", "2");
@@ -115,7 +115,7 @@ class ClusterLeaseLossTest {
 
     @Test
     void aRegistryThatLosesItsDataDestroysNoBacklog() {
-        offlineMember(3_600);
+        offlineWorker(3_600);
         publish("1");
         world.registries.wipe();
         world.pass(2 * GRACE);
@@ -124,9 +124,9 @@ class ClusterLeaseLossTest {
 
     @ParameterizedTest
     @EnumSource
-    void aGroupKeepsCollectingForAnyWorkerWhileItsMembersNodeIsDead(StrategyName strategy) {
+    void aGroupKeepsCollectingForAnyWorkerWhileItsWorkersNodeIsDead(StrategyName strategy) {
         world = world(SharedWorld.settings(strategy));
-        offlineMember(3_600);
+        offlineWorker(3_600);
         world.kill("n2");
         world.pass(2 * GRACE);
         publish("1", "2");
@@ -135,7 +135,7 @@ class ClusterLeaseLossTest {
 
     @Test
     void theBacklogSurvivesARestartOfTheCollectingNode() {
-        offlineMember(3_600);
+        offlineWorker(3_600);
         publish("1");
         Box first = world.box("n1");
         Box second = world.box("n2");
@@ -152,8 +152,8 @@ class ClusterLeaseLossTest {
     }
 
     @Test
-    void aMemberOfARemovedNodeHasTimeToSubscribeAndReplacesItsPlaceholder() {
-        offlineMember(3_600);
+    void aWorkerOfARemovedNodeHasTimeToSubscribeAndReplacesItsPlaceholder() {
+        offlineWorker(3_600);
         publish("1");
         world.kill("n2");
         world.pass(2 * GRACE);
@@ -166,12 +166,12 @@ class ClusterLeaseLossTest {
         worker.unsubscribe(GROUP);
         world.settle();
         assertThat(world.box("n1").node.groups()).isZero();
-        assertThat(memberRecords()).isEmpty();
+        assertThat(workerRecords()).isEmpty();
     }
 
     @Test
     void aNodeThatComesBackWithoutItsStoreDoesNotEndTheGroupAtOnce() {
-        offlineMember(3_600);
+        offlineWorker(3_600);
         publish("1");
         world.kill("n2");
         world.pass(2 * GRACE);
@@ -193,7 +193,7 @@ class ClusterLeaseLossTest {
         world.pass(2 * PAST_LEASE);
         assertThat(world.box("n1").dropped(DropReason.GROUP_ENDED)).isEqualTo(2);
         assertThat(world.box("n1").node.groups()).isZero();
-        assertThat(memberRecords()).isEmpty();
+        assertThat(workerRecords()).isEmpty();
     }
 
     @Test

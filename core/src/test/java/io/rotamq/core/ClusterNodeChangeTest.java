@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.RetryPolicy;
 import org.junit.jupiter.api.Test;
 
-/** Cases of sessions and members that change their node which the simulation of several found. */
+/** Cases of sessions and workers that change their node which the simulation of several found. */
 class ClusterNodeChangeTest {
     private static final String GROUP = "$share/g/t";
 
@@ -43,7 +43,7 @@ class ClusterNodeChangeTest {
     }
 
     @Test
-    void aMemberThatComesBackWhileItsSessionStillLeavesIsKnownToAll() {
+    void aWorkerThatComesBackWhileItsSessionStillLeavesIsKnownToAll() {
         hop("n1", 0, "m").subscribe(GROUP, 1);
         world.settle();
         hop("n2", 0, "m");
@@ -72,22 +72,22 @@ class ClusterNodeChangeTest {
     }
 
     @Test
-    void whatAMemberElsewhereCannotBeKeptForIsNotSentToAndFro() {
+    void whatAWorkerElsewhereCannotBeKeptForIsNotSentToAndFro() {
         GroupSettings keep =
                 new GroupSettings(
                         "test",
                         Choice.DEFAULT,
-                        OfflineMembers.KEEP,
+                        OfflineWorkers.KEEP,
                         GroupSettings.DEFAULTS.backlog(),
                         100,
                         GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
         ClusterWorld busy = new ClusterWorld(1, 2, keep, true, "n1", "n2");
-        ClusterClient member = new ClusterClient(busy.box("n2").node, 0, "m");
-        member.connect(1, 3_600).stuck().subscribe(GROUP, 1);
+        ClusterClient worker = new ClusterClient(busy.box("n2").node, 0, "m");
+        worker.connect(1, 3_600).stuck().subscribe(GROUP, 1);
         busy.settle();
         publish(busy, "n2", 1);
         publish(busy, "n1", 2);
-        member.drop();
+        worker.drop();
         busy.settle();
         busy.box("n2").registry.expireLease();
         busy.settle();

@@ -3,11 +3,11 @@ package io.rotamq.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
+import io.rotamq.core.share.GroupSnapshot.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -21,15 +21,15 @@ class ClusterOrderTest {
 
     private static ClusterWorld world(StrategyName strategy) {
         GroupSettings settings =
-                SharedWorld.settings(strategy, OfflineMembers.SKIP, Overflow.SLOW, 1_000);
+                SharedWorld.settings(strategy, OfflineWorkers.SKIP, Overflow.SLOW, 1_000);
         return new ClusterWorld(1, 2, settings, true, "n1", "n2", "n3");
     }
 
-    private ClusterClient member(String node, String id, int window) {
-        ClusterClient member = new ClusterClient(world.box(node).node, 0, id);
-        member.connect(window, 3_600).subscribe(GROUP, 1);
+    private ClusterClient worker(String node, String id, int window) {
+        ClusterClient worker = new ClusterClient(world.box(node).node, 0, id);
+        worker.connect(window, 3_600).subscribe(GROUP, 1);
         world.settle();
-        return member;
+        return worker;
     }
 
     private ClusterClient publisher(String node, String id) {
@@ -45,10 +45,10 @@ class ClusterOrderTest {
     }
 
     @Test
-    void localPrefersMembersOfThisNodeAndTurnsToOthersOnlyWhenThereAreNone() {
+    void localPrefersWorkersOfThisNodeAndTurnsToOthersOnlyWhenThereAreNone() {
         world = world(StrategyName.LOCAL);
-        ClusterClient here = member("n1", "here", 5);
-        ClusterClient there = member("n2", "there", 100);
+        ClusterClient here = worker("n1", "here", 5);
+        ClusterClient there = worker("n2", "there", 100);
         ClusterClient publisher = publisher("n1", "p");
         for (int i = 0; i < 20; i++) {
             publisher.publish("t", 1, "a" + i);
@@ -67,8 +67,8 @@ class ClusterOrderTest {
     @Test
     void allNodesAgreeWhoOwnsATopic() {
         world = world(StrategyName.HASH_TOPIC);
-        List<ClusterClient> members =
-                List.of(member("n3", "x", 100), member("n1", "y", 100), member("n2", "z", 100));
+        List<ClusterClient> workers =
+                List.of(worker("n3", "x", 100), worker("n1", "y", 100), worker("n2", "z", 100));
         List<ClusterClient> publishers =
                 List.of(publisher("n1", "p1"), publisher("n2", "p2"), publisher("n3", "p3"));
         for (int topic = 0; topic < 60; topic++) {
@@ -78,20 +78,20 @@ class ClusterOrderTest {
         }
         world.settle();
         int total = 0;
-        for (ClusterClient member : members) {
-            assertThat(member.received).isNotEmpty();
-            for (String message : List.copyOf(member.received)) {
-                assertThat(member.received.stream().filter(message::equals)).hasSize(3);
+        for (ClusterClient worker : workers) {
+            assertThat(worker.received).isNotEmpty();
+            for (String message : List.copyOf(worker.received)) {
+                assertThat(worker.received.stream().filter(message::equals)).hasSize(3);
             }
-            total += member.received.size();
+            total += worker.received.size();
         }
         assertThat(total).isEqualTo(180);
     }
 
     @Test
-    void aPublisherStaysWithItsMemberOnAnotherNodeInOrderThroughRefusals() {
+    void aPublisherStaysWithItsWorkerOnAnotherNodeInOrderThroughRefusals() {
         world = world(StrategyName.STICKY);
-        ClusterClient only = member("n2", "only", 3).stuck();
+        ClusterClient only = worker("n2", "only", 3).stuck();
         ClusterClient publisher = publisher("n1", "p");
         ClusterClient plain = publisher("n3", "q");
         only.subscribe("plain", 1);
@@ -118,10 +118,10 @@ class ClusterOrderTest {
     }
 
     @Test
-    void theSuccessorOfALostMemberBeginsWithWhatComesBack() {
+    void theSuccessorOfALostWorkerBeginsWithWhatComesBack() {
         world = world(StrategyName.FAILOVER);
-        ClusterClient first = member("n2", "first", 100);
-        ClusterClient second = member("n3", "second", 100);
+        ClusterClient first = worker("n2", "first", 100);
+        ClusterClient second = worker("n3", "second", 100);
         ClusterClient publisher = publisher("n1", "p");
         for (int i = 0; i < 5; i++) {
             publisher.publish("t", 1, "m" + i);
@@ -147,10 +147,10 @@ class ClusterOrderTest {
     }
 
     @Test
-    void oneMemberIsActiveForAllNodesTheOneThatIsThereForTheLongestTime() {
+    void oneWorkerIsActiveForAllNodesTheOneThatIsThereForTheLongestTime() {
         world = world(StrategyName.FAILOVER);
-        ClusterClient a = member("n2", "a", 100);
-        ClusterClient b = member("n1", "b", 100);
+        ClusterClient a = worker("n2", "a", 100);
+        ClusterClient b = worker("n1", "b", 100);
         List<ClusterClient> publishers =
                 List.of(publisher("n1", "p1"), publisher("n2", "p2"), publisher("n3", "p3"));
         publishers.forEach(p -> p.publish("t", 1, "1"));
@@ -176,10 +176,10 @@ class ClusterOrderTest {
     }
 
     @Test
-    void anExclusiveGroupHasOneMemberInTheCluster() {
+    void anExclusiveGroupHasOneWorkerInTheCluster() {
         world = world(StrategyName.EXCLUSIVE);
-        ClusterClient first = member("n1", "first", 100);
-        ClusterClient second = member("n2", "second", 100);
+        ClusterClient first = worker("n1", "first", 100);
+        ClusterClient second = worker("n2", "second", 100);
         assertThat(first.answers()).containsExactly("SUBACK 1");
         assertThat(second.answers()).containsExactly("SUBACK 151");
         first.unsubscribe(GROUP);
@@ -210,26 +210,26 @@ class ClusterOrderTest {
     }
 
     @Test
-    void aGroupShowsWhichNodeAMemberIsOn() {
-        member("n1", "a", 100);
-        member("n2", "b", 7);
-        List<MemberSnapshot> members = group("n1").snapshot().members();
-        assertThat(members).extracting(MemberSnapshot::clientId).containsExactly("a", "b");
-        assertThat(members).extracting(MemberSnapshot::node).containsExactly(null, "n2");
-        assertThat(members.get(1).connection()).isNotNull();
-        assertThat(group("n2").snapshot().members())
-                .extracting(MemberSnapshot::clientId)
+    void aGroupShowsWhichNodeAWorkerIsOn() {
+        worker("n1", "a", 100);
+        worker("n2", "b", 7);
+        List<WorkerSnapshot> workers = group("n1").snapshot().workers();
+        assertThat(workers).extracting(WorkerSnapshot::clientId).containsExactly("a", "b");
+        assertThat(workers).extracting(WorkerSnapshot::node).containsExactly(null, "n2");
+        assertThat(workers.get(1).connection()).isNotNull();
+        assertThat(group("n2").snapshot().workers())
+                .extracting(WorkerSnapshot::clientId)
                 .containsExactly("b", "a");
     }
 
     @Test
-    void aNodeThatLostItsLeaseIsKnownAgainWithAllItsMembers() {
-        ClusterClient a = member("n1", "a", 100);
-        ClusterClient b = member("n2", "b", 100);
+    void aNodeThatLostItsLeaseIsKnownAgainWithAllItsWorkers() {
+        ClusterClient a = worker("n1", "a", 100);
+        ClusterClient b = worker("n2", "b", 100);
         world.box("n2").registry.expireLease();
         world.settle();
         world.pass(500);
-        assertThat(group("n1").snapshot().members()).hasSize(2);
+        assertThat(group("n1").snapshot().workers()).hasSize(2);
         ClusterClient publisher = publisher("n1", "p");
         for (int i = 0; i < 10; i++) {
             publisher.publish("t", 1, "m" + i);
@@ -255,7 +255,7 @@ class ClusterOrderTest {
         assertThat(b.answers()).containsExactly("SUBACK 1");
         world.registries.resume();
         world.pass(5_000);
-        assertThat(group("n2").snapshot().members()).hasSize(1);
+        assertThat(group("n2").snapshot().workers()).hasSize(1);
         publisher("n2", "p").publish("plain", 1, "m");
         world.settle();
         assertThat(b.news()).containsExactly("m");

@@ -65,7 +65,7 @@ class ClusterSizeTest {
     void oneMoreIsToldOfAndServedAsSoonAsThereIsRoom() {
         Box late = world.start("n2");
         ClusterClient plain = late.client(0, "plain").subscribe("t", 1);
-        ClusterClient member = late.client(0, "member").subscribe("$share/g/t", 1);
+        ClusterClient worker = late.client(0, "member").subscribe("$share/g/t", 1);
         world.settle();
         assertThat(peer("n2").beyond()).isTrue();
         assertThat(warned).containsExactly("n2");
@@ -73,7 +73,7 @@ class ClusterSizeTest {
         publisher.publish("t", 1, "before");
         world.settle();
         assertThat(publisher.answers()).hasSize(1);
-        assertThat(member.received).as("members of groups need no bit").containsExactly("before");
+        assertThat(worker.received).as("members of groups need no bit").containsExactly("before");
         assertThat(plain.received).isEmpty();
 
         write(Write.remove(key(7)));
@@ -83,7 +83,7 @@ class ClusterSizeTest {
         publisher.publish("t", 1, "after");
         world.settle();
         assertThat(plain.received).containsExactly("after");
-        assertThat(member.received).containsExactly("before", "after");
+        assertThat(worker.received).containsExactly("before", "after");
         assertThat(warned).containsExactly("n2");
     }
 

@@ -138,12 +138,12 @@ final class CrashChecker {
     }
 
     private void checkSame(ModelSubscription is, Subscription found) {
-        List<String> keys = found.member() == null ? List.of() : found.member().keys().globs();
+        List<String> keys = found.worker() == null ? List.of() : found.worker().keys().globs();
         simulation.check(
                 found.grant().qos() == is.qos()
                         && found.grant().noLocal() == is.noLocal()
                         && found.grant().retainAsPublished() == is.retainAsPublished()
-                        && (found.member() == null || isSame(keys, is.keyFilters())),
+                        && (found.worker() == null || isSame(keys, is.keyFilters())),
                 "restored as %s: %s",
                 found,
                 is);

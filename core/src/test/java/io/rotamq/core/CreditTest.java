@@ -9,7 +9,7 @@ import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Choice;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.SharingSettings;
@@ -65,23 +65,23 @@ class CreditTest {
 
     @Test
     void aCreditThatAnExpiredMessageDoesNotNeedServesTheQueue() {
-        TestPeer member = TestPeer.connect(first, "s", 1);
-        member.subscribe("$share/skip/t", 1);
-        member.subscribe("p", 1);
+        TestPeer worker = TestPeer.connect(first, "s", 1);
+        worker.subscribe("$share/skip/t", 1);
+        worker.subscribe("p", 1);
         publisher.publish("t", 1, 1, 1);
         TestPeer other = TestPeer.connect(first, "other", 100);
         other.publish("p", 1, 2, -1);
-        assertThat(member.news()).as("the group has the credit").isEmpty();
+        assertThat(worker.news()).as("the group has the credit").isEmpty();
         now[0] += 1_000;
         first.run();
         assertThat(node.dropped(DropReason.EXPIRED)).isEqualTo(1);
-        assertThat(member.news()).containsExactly("2/1/1");
-        member.puback(1);
+        assertThat(worker.news()).containsExactly("2/1/1");
+        worker.puback(1);
         assertThat(session("s").window().free()).isEqualTo(1);
     }
 
     @Test
-    void whatWasKeptForAMemberComesBeforeWhatIsClaimedAfterItsReturn() {
+    void whatWasKeptForAWorkerComesBeforeWhatIsClaimedAfterItsReturn() {
         TestPeer before = TestPeer.connect(first, "s", 1);
         before.subscribe("$share/keep/t", 1);
         before.drop();
@@ -97,7 +97,7 @@ class CreditTest {
     }
 
     @Test
-    void whatWasKeptComesFirstAlsoWhenTheMemberReturnsWithoutPersistence() {
+    void whatWasKeptComesFirstAlsoWhenTheWorkerReturnsWithoutPersistence() {
         TestPeer before = TestPeer.connect(first, "s", 10);
         before.subscribe("$share/keep/t", 1);
         before.drop();
@@ -124,14 +124,14 @@ class CreditTest {
     }
 
     @Test
-    void aMemberThatSubscribesAgainWithQos0GetsWhatWasClaimedForQos1() {
-        TestPeer member = TestPeer.connect(first, "s", 1);
-        member.subscribe("$share/skip/t", 1);
+    void aWorkerThatSubscribesAgainWithQos0GetsWhatWasClaimedForQos1() {
+        TestPeer worker = TestPeer.connect(first, "s", 1);
+        worker.subscribe("$share/skip/t", 1);
         publisher.publish("t", 1, 1, -1);
-        member.subscribe("$share/skip/t", 0);
+        worker.subscribe("$share/skip/t", 0);
         first.run();
-        assertThat(member.news()).containsExactly("1/1/1");
-        member.puback(1);
+        assertThat(worker.news()).containsExactly("1/1/1");
+        worker.puback(1);
         assertThat(session("s").window().free()).isEqualTo(1);
     }
 
@@ -167,7 +167,7 @@ class CreditTest {
     }
 
     @Test
-    void whatWaitedForTheSocketOfAMemberThatLeavesIsCounted() {
+    void whatWaitedForTheSocketOfAWorkerThatLeavesIsCounted() {
         TestPeer full = TestPeer.connect(first, "full", 1);
         TestPeer blocked = TestPeer.connect(first, "blocked", 10);
         full.subscribe("$share/skip/t", 1);
@@ -215,8 +215,8 @@ class CreditTest {
                                         "test",
                                         Choice.DEFAULT,
                                         name.equals("keep")
-                                                ? OfflineMembers.KEEP
-                                                : OfflineMembers.SKIP,
+                                                ? OfflineWorkers.KEEP
+                                                : OfflineWorkers.SKIP,
                                         new BacklogLimits(
                                                 Overflow.SLOW,
                                                 1_000,

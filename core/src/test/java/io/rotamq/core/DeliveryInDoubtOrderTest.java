@@ -18,12 +18,12 @@ class DeliveryInDoubtOrderTest {
                     1, 2, SharedWorld.settings(StrategyName.KEY_SHARED), false, "n1", "n2", "n3");
     private final String owner = RendezvousHash.owner(GROUP, NODES);
     private final String sender = owner.equals("n1") ? "n2" : "n1";
-    private ClusterClient member;
+    private ClusterClient worker;
     private ClusterClient publisher;
 
     @BeforeEach
     void theFirstJobIsUnanswered() {
-        member = world.box(sender).client(0, "member").subscribe(GROUP, 2);
+        worker = world.box(sender).client(0, "member").subscribe(GROUP, 2);
         publisher = world.box(sender).client(1, "publisher");
         world.pass(3_000);
         world.links.jam(sender, owner);
@@ -44,7 +44,7 @@ class DeliveryInDoubtOrderTest {
         world.links.heal(sender, owner);
         world.pass(10_000);
 
-        assertThat(member.received).containsExactly("1", "2");
+        assertThat(worker.received).containsExactly("1", "2");
     }
 
     @Test
@@ -54,11 +54,11 @@ class DeliveryInDoubtOrderTest {
         world.links.release(sender, owner);
         publisher.publish("k/a", 2, "2");
         world.pass(20_000);
-        assertThat(member.received).isEmpty();
+        assertThat(worker.received).isEmpty();
 
         world.restart(owner, dead);
         world.pass(10_000);
 
-        assertThat(member.received).containsExactly("1", "2");
+        assertThat(worker.received).containsExactly("1", "2");
     }
 }

@@ -60,9 +60,9 @@ class DurableBoundsTest {
                         new GroupSettings(
                                 "test",
                                 Choice.of(StrategyName.EXCLUSIVE),
-                                GroupSettings.DEFAULTS.offlineMembers(),
+                                GroupSettings.DEFAULTS.offlineWorkers(),
                                 GroupSettings.DEFAULTS.backlog(),
-                                GroupSettings.DEFAULTS.maximumMembers(),
+                                GroupSettings.DEFAULTS.maximumWorkers(),
                                 GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE))));
     }
 
@@ -121,7 +121,7 @@ class DurableBoundsTest {
     }
 
     @Test
-    void storedMembersStayWhenTheGroupBecomesExclusive() {
+    void storedWorkersStayWhenTheGroupBecomesExclusive() {
         subscriber("a", GROUP);
         subscriber("b", GROUP).drop();
         publish(1);

@@ -9,7 +9,7 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.InitialPick;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.RoutingKey.Topic;
@@ -23,7 +23,7 @@ class DurableGroupTest {
 
     private final DurableBroker broker = new DurableBroker(2);
 
-    private Peer member(int shard, String id, long expiry, int qos) {
+    private Peer worker(int shard, String id, long expiry, int qos) {
         Peer peer = broker.peer(shard, id).connect(false, expiry, null);
         peer.subscribe(GROUP, qos);
         broker.settle();
@@ -52,8 +52,8 @@ class DurableGroupTest {
     }
 
     @Test
-    void aGroupOfMembersWithoutExpiryNeverTouchesTheStore() {
-        Peer a = member(0, "a", 0, 2);
+    void aGroupOfWorkersWithoutExpiryNeverTouchesTheStore() {
+        Peer a = worker(0, "a", 0, 2);
         Peer p = publisher(1);
         p.publish("t", 2, 1);
         broker.work();
@@ -62,8 +62,8 @@ class DurableGroupTest {
     }
 
     @Test
-    void aQos2MessageReachesAMemberWithoutExpiryOnlyOnceItsPublisherCannotRepeatIt() {
-        Peer a = member(0, "a", 0, 2);
+    void aQos2MessageReachesAWorkerWithoutExpiryOnlyOnceItsPublisherCannotRepeatIt() {
+        Peer a = worker(0, "a", 0, 2);
         Peer p = broker.peer(1, "p").connect();
         broker.settle();
         p.publish("t", 2, 1);
@@ -74,15 +74,15 @@ class DurableGroupTest {
         assertThat(a.news()).containsExactly("1/2/1", "2/1/2");
 
         broker.crash();
-        Peer b = member(0, "b", 0, 2);
+        Peer b = worker(0, "b", 0, 2);
         again("p").publish("t", 2, 1);
         broker.settle();
         assertThat(b.news()).isEmpty();
     }
 
     @Test
-    void aFailedStoreDoesNotBlockAMemberWithoutExpiry() {
-        Peer a = member(0, "a", 0, 2);
+    void aFailedStoreDoesNotBlockAWorkerWithoutExpiry() {
+        Peer a = worker(0, "a", 0, 2);
         Peer p = broker.peer(1, "p").connect();
         broker.settle();
         p.publish("t", 2, 1);
@@ -96,7 +96,7 @@ class DurableGroupTest {
 
     @Test
     void whatWaitsForAGroupIsThereAfterACrashInOrder() {
-        member(0, "a", 3_600, 1).drop();
+        worker(0, "a", 3_600, 1).drop();
         Peer p = publisher(1);
         for (int i = 1; i <= 4; i++) {
             p.publish("t", 1 + i % 2, i);
@@ -116,9 +116,9 @@ class DurableGroupTest {
     }
 
     @Test
-    void whatAMemberWithoutExpiryHoldsGoesToAnotherAfterACrash() {
-        member(1, "durable", 3_600, 1).drop();
-        Peer a = member(0, "a", 0, 1);
+    void whatAWorkerWithoutExpiryHoldsGoesToAnotherAfterACrash() {
+        worker(1, "durable", 3_600, 1).drop();
+        Peer a = worker(0, "a", 0, 1);
         publisher(1).publish("t", 1, 1);
         broker.settle();
         assertThat(a.news()).containsExactly("1/1/1");
@@ -131,9 +131,9 @@ class DurableGroupTest {
     }
 
     @Test
-    void aQos2MessageThatAMemberWithoutExpiryMayHaveIsGivenToNobodyElse() {
-        member(1, "durable", 3_600, 2).drop();
-        Peer a = member(0, "a", 0, 2);
+    void aQos2MessageThatAWorkerWithoutExpiryMayHaveIsGivenToNobodyElse() {
+        worker(1, "durable", 3_600, 2).drop();
+        Peer a = worker(0, "a", 0, 2);
         publisher(1).publish("t", 2, 1);
         broker.work();
         assertThat(a.news()).isEmpty();
@@ -146,14 +146,14 @@ class DurableGroupTest {
     }
 
     @Test
-    void aQos2ExchangeResumesWithItsMember() {
-        Peer a = member(0, "a", 3_600, 2);
+    void aQos2ExchangeResumesWithItsWorker() {
+        Peer a = worker(0, "a", 3_600, 2);
         publisher(1).publish("t", 2, 1);
         broker.settle();
         assertThat(a.news()).containsExactly("1/2/1");
         assertThat(broker.entries(Kind.BACKLOG)).isZero();
         broker.crash();
-        member(1, "b", 3_600, 2);
+        worker(1, "b", 3_600, 2);
         Peer again = again("a");
         assertThat(again.news()).containsExactly("RESUMED", "1/2/1!");
         again.pubrec(1);
@@ -163,8 +163,8 @@ class DurableGroupTest {
     }
 
     @Test
-    void whatADurableMemberDidNotAcknowledgeGoesToAnother() {
-        Peer a = member(0, "a", 3_600, 1);
+    void whatADurableWorkerDidNotAcknowledgeGoesToAnother() {
+        Peer a = worker(0, "a", 3_600, 1);
         publisher(1).publish("t", 1, 1);
         broker.settle();
         a.drop();
@@ -181,8 +181,8 @@ class DurableGroupTest {
 
     @Test
     void whatWasOfferedOutlivesTheSessionThatHeldIt() {
-        Peer a = member(0, "a", 3_600, 1);
-        member(1, "b", 3_600, 1).drop();
+        Peer a = worker(0, "a", 3_600, 1);
+        worker(1, "b", 3_600, 1).drop();
         publisher(1).publish("t", 1, 1);
         broker.settle();
         a.drop();
@@ -197,7 +197,7 @@ class DurableGroupTest {
         nothingIsLeft();
     }
 
-    /** Its record is the only one until another member has written down that it has the message. */
+    /** Its record is the only one until another worker has written down that it has the message. */
     @Test
     void whatWasHeldByASessionThatEndsIsNotLostWhateverTheMomentOfTheCrash() {
         for (int seed = 0; seed < 600; seed++) {
@@ -240,7 +240,7 @@ class DurableGroupTest {
 
     /** Though the shard of what waits counts in front of that of what was sent. */
     @Test
-    void aKeyStaysWithWhatWasSentWhenItsMemberReturnsAfterACrash() {
+    void aKeyStaysWithWhatWasSentWhenItsWorkerReturnsAfterACrash() {
         Choice byTopic = new Choice(StrategyName.KEY_SHARED, InitialPick.RANDOM, new Topic());
         CoreSettings defaults = CoreSettings.defaults(2);
         DurableBroker keyed =
@@ -254,9 +254,9 @@ class DurableGroupTest {
                                         new GroupSettings(
                                                 "test",
                                                 byTopic,
-                                                OfflineMembers.SKIP,
+                                                OfflineWorkers.SKIP,
                                                 GroupSettings.DEFAULTS.backlog(),
-                                                GroupSettings.DEFAULTS.maximumMembers(),
+                                                GroupSettings.DEFAULTS.maximumWorkers(),
                                                 GroupOptions.DEFAULTS.with(
                                                         RetryPolicy.IMMEDIATE)))));
         keyed.peer(0, "a").connect().subscribe(GROUP, 1);
@@ -281,7 +281,7 @@ class DurableGroupTest {
 
     @Test
     void aGroupThatEndedKeepsNothing() {
-        member(0, "a", 3_600, 1).drop();
+        worker(0, "a", 3_600, 1).drop();
         publisher(1).publish("t", 1, 1);
         broker.settle();
         broker.peer(0, "a").connect(true, 0, null);
@@ -289,8 +289,8 @@ class DurableGroupTest {
     }
 
     @Test
-    void membersAreThereBeforeTheyReturn() {
-        member(0, "a", 3_600, 1);
+    void workersAreThereBeforeTheyReturn() {
+        worker(0, "a", 3_600, 1);
         broker.crash();
         Peer p = publisher(1);
         p.publish("t", 1, 1);

@@ -63,7 +63,7 @@ final class Exchange {
                                 other ->
                                         other == failed
                                                 || (other.obligation.group == group
-                                                        && group.ordersAcrossMembers()))
+                                                        && group.ordersAcrossWorkers()))
                         .forEach(other -> other.mayBeWithdrawn = true);
             }
         }
@@ -74,7 +74,7 @@ final class Exchange {
         return completed || (qos == 2 && session.hasEnded());
     }
 
-    /** A member that has left its group keeps nothing while it is offline, even under keep. */
+    /** A worker that has left its group keeps nothing while it is offline, even under keep. */
     boolean wasUnsubscribed() {
         return subscription != null
                 && !subscription.equals(session.subscriptions.get(subscription.filter()));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import java.util.ArrayList;
@@ -32,8 +32,8 @@ class GroupReconfigurationTest {
     @MethodSource("changes")
     void nothingIsLostOrDoubledWhateverTheChange(StrategyName from, StrategyName to) {
         SharedWorld world = new SharedWorld(2, SharedWorld.settings(from));
-        TestPeer a = world.member("a", 1);
-        TestPeer b = world.member("b", 2);
+        TestPeer a = world.worker("a", 1);
+        TestPeer b = world.worker("b", 2);
         world.publish("x", 1, 2, 3);
         world.publish("y", 4, 5, 6);
         world.regroup(SharedWorld.settings(to));
@@ -62,8 +62,8 @@ class GroupReconfigurationTest {
     @Test
     void theNextMessageObeys() {
         SharedWorld world = new SharedWorld(2, SharedWorld.settings(StrategyName.FAILOVER));
-        TestPeer a = world.member("a", 10);
-        TestPeer b = world.member("b", 10);
+        TestPeer a = world.worker("a", 10);
+        TestPeer b = world.worker("b", 10);
         world.publish("x", 1, 2);
         world.regroup(SharedWorld.settings(StrategyName.ROUND_ROBIN_PER_GROUP));
         world.publish("x", 3, 4);
@@ -75,9 +75,9 @@ class GroupReconfigurationTest {
     void groupsThatBeginLaterObeyToo() {
         SharedWorld world = new SharedWorld(2, SharedWorld.settings(StrategyName.FAILOVER));
         world.regroup(SharedWorld.settings(StrategyName.EXCLUSIVE));
-        world.member("a", 1);
+        world.worker("a", 1);
         assertThat(world.group().settings()).isEqualTo(world.settings());
-        assertThat(world.member("b", 1).subscribed).singleElement().asString().startsWith("97");
+        assertThat(world.worker("b", 1).subscribed).singleElement().asString().startsWith("97");
     }
 
     @ParameterizedTest
@@ -85,7 +85,7 @@ class GroupReconfigurationTest {
     void keysStayLockedWhenTheGroupReturnsToKeyShared(int shards) {
         GroupSettings keyed = SharedWorld.settings(StrategyName.KEY_SHARED);
         SharedWorld world = new SharedWorld(shards, keyed);
-        TestPeer a = world.member("a", 10);
+        TestPeer a = world.worker("a", 10);
         world.publish("x", 1);
         world.regroup(SharedWorld.settings(StrategyName.RANDOM));
         world.publish("y", 2);
@@ -99,20 +99,20 @@ class GroupReconfigurationTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void whatWasKeptForAnAbsentMemberGoesToOthersWhenItLosesItsTurn(int shards) {
+    void whatWasKeptForAnAbsentWorkerGoesToOthersWhenItLosesItsTurn(int shards) {
         SharedWorld world =
                 new SharedWorld(
                         shards,
                         SharedWorld.settings(
                                 StrategyName.KEY_SHARED,
-                                OfflineMembers.KEEP,
+                                OfflineWorkers.KEEP,
                                 Overflow.SLOW,
                                 1_000));
-        TestPeer a = world.member("a", 10);
+        TestPeer a = world.worker("a", 10);
         world.publish("x", 1, 2);
         a.drop();
         world.publish("y", 3);
-        TestPeer b = world.member("b", 10);
+        TestPeer b = world.worker("b", 10);
         assertThat(b.news()).isEmpty();
         world.regroup(SharedWorld.settings(StrategyName.KEY_SHARED));
         world.run();
@@ -128,15 +128,15 @@ class GroupReconfigurationTest {
                 new SharedWorld(
                         2,
                         SharedWorld.settings(
-                                StrategyName.KEY_SHARED, OfflineMembers.SKIP, Overflow.SLOW, 4));
-        world.member("a", 1);
+                                StrategyName.KEY_SHARED, OfflineWorkers.SKIP, Overflow.SLOW, 4));
+        world.worker("a", 1);
         world.publish("x", 1, 2, 3);
         world.publisher.news();
         world.publish("x", 4);
         assertThat(world.publisher.news()).isEmpty();
         world.regroup(
                 SharedWorld.settings(
-                        StrategyName.KEY_SHARED, OfflineMembers.SKIP, Overflow.DROP_OLDEST, 4));
+                        StrategyName.KEY_SHARED, OfflineWorkers.SKIP, Overflow.DROP_OLDEST, 4));
         world.run();
         assertThat(world.publisher.news()).containsExactly("PUBACK 4");
         world.publish("x", 5, 6, 7);
@@ -144,7 +144,7 @@ class GroupReconfigurationTest {
     }
 
     @Test
-    void qos0MembersGetNothingWhileKeysAreKeptInOrder() {
+    void qos0WorkersGetNothingWhileKeysAreKeptInOrder() {
         SharedWorld world = new SharedWorld(2, SharedWorld.settings(StrategyName.RANDOM));
         TestPeer a = TestPeer.connect(world.first, "a", 10);
         a.subscribe(SharedWorld.FILTER, 0);

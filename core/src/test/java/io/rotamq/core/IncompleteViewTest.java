@@ -9,7 +9,7 @@ import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.Identity;
@@ -178,10 +178,10 @@ class IncompleteViewTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aBacklogOutlivesItsLocalMemberThatExpiredWhileTheNodeWasDown(boolean replicated) {
+    void aBacklogOutlivesItsLocalWorkerThatExpiredWhileTheNodeWasDown(boolean replicated) {
         ClusterWorld world = world(1, replicated, false);
-        offlineMember(world, "n2", "other", 3_600);
-        restartAfterItsMemberExpired(world);
+        offlineWorker(world, "n2", "other", 3_600);
+        restartAfterItsWorkerExpired(world);
         world.pass(40_000);
 
         ClusterClient other = world.box("n2").client(0, "other");
@@ -191,9 +191,9 @@ class IncompleteViewTest {
     }
 
     @Test
-    void aGroupWithoutMembersEndsOnceAllReplicatedNodesAreKnown() {
+    void aGroupWithoutWorkersEndsOnceAllReplicatedNodesAreKnown() {
         ClusterWorld world = world(1, true, false);
-        restartAfterItsMemberExpired(world);
+        restartAfterItsWorkerExpired(world);
         world.pass(2_000);
 
         assertThat(world.box("n1").node.groups()).isZero();
@@ -201,9 +201,9 @@ class IncompleteViewTest {
     }
 
     @Test
-    void withOneReplicaTooAGroupWithoutMembersEndsOnceTheViewIsComplete() {
+    void withOneReplicaTooAGroupWithoutWorkersEndsOnceTheViewIsComplete() {
         ClusterWorld world = world(1, false, false);
-        restartAfterItsMemberExpired(world);
+        restartAfterItsWorkerExpired(world);
         world.pass(1_000);
 
         assertThat(world.box("n1").node.groups()).isZero();
@@ -211,9 +211,9 @@ class IncompleteViewTest {
     }
 
     @Test
-    void theFirstMemberOfAGroupThatIsOnlyKeptChoosesItsType() {
+    void theFirstWorkerOfAGroupThatIsOnlyKeptChoosesItsType() {
         ClusterWorld world = world(1, false, false);
-        restartAfterItsMemberExpired(world);
+        restartAfterItsWorkerExpired(world);
         ClusterClient worker = world.box("n1").client(0, "worker");
         world.settle();
         worker.ask(GROUP, "subscription-type", "exclusive");
@@ -224,14 +224,14 @@ class IncompleteViewTest {
     }
 
     @Test
-    void theOnlyMemberKeepsItsGroupAfterARestartAlthoughItsUserIsDeleted() {
+    void theOnlyWorkerKeepsItsGroupAfterARestartAlthoughItsUserIsDeleted() {
         ClusterWorld world =
                 new ClusterWorld(
                         1,
                         2,
                         SharedWorld.settings(
                                 StrategyName.ROUND_ROBIN_PER_GROUP,
-                                OfflineMembers.KEEP,
+                                OfflineWorkers.KEEP,
                                 Overflow.SLOW,
                                 1_000),
                         true);
@@ -239,7 +239,7 @@ class IncompleteViewTest {
         world.authenticator = users;
         Box killed = world.start("n1");
         world.pass(200);
-        offlineMember(world, "n1", "worker", 3_600);
+        offlineWorker(world, "n1", "worker", 3_600);
         world.kill("n1");
         Box restarted = world.restart("n1", killed);
         world.pass(100);
@@ -269,8 +269,8 @@ class IncompleteViewTest {
         }
     }
 
-    private static void restartAfterItsMemberExpired(ClusterWorld world) {
-        offlineMember(world, "n1", "brief", 5);
+    private static void restartAfterItsWorkerExpired(ClusterWorld world) {
+        offlineWorker(world, "n1", "brief", 5);
         ClusterClient publisher = world.box("n1").client(1, "source");
         world.pass(100);
         publisher.publish("t", 1, "queued");
@@ -287,12 +287,12 @@ class IncompleteViewTest {
         restarted.registry.unpause();
     }
 
-    private static void offlineMember(ClusterWorld world, String node, String id, long expiry) {
-        ClusterClient member = new ClusterClient(world.box(node).node, 0, id).connect(100, expiry);
+    private static void offlineWorker(ClusterWorld world, String node, String id, long expiry) {
+        ClusterClient worker = new ClusterClient(world.box(node).node, 0, id).connect(100, expiry);
         world.pass(100);
-        member.subscribe(GROUP, 1);
+        worker.subscribe(GROUP, 1);
         world.pass(100);
-        member.drop();
+        worker.drop();
         world.pass(100);
     }
 

@@ -3,7 +3,7 @@ package io.rotamq.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import org.junit.jupiter.api.Test;
@@ -19,10 +19,10 @@ class KeyBurstTest {
                     2,
                     SharedWorld.settings(
                             StrategyName.KEY_SHARED,
-                            OfflineMembers.SKIP,
+                            OfflineWorkers.SKIP,
                             Overflow.SLOW,
                             KEY_LIMIT));
-    private final TestPeer member = world.member("a", 10);
+    private final TestPeer worker = world.worker("a", 10);
     private final Shard notOwner = world.node.shard(1 - world.group().owner());
     private final Publisher hot = new Publisher("hot");
 
@@ -57,8 +57,8 @@ class KeyBurstTest {
             hot.burst(true);
             world.run();
             assertThat(world.node.dropped(DropReason.LANE_FULL)).isZero();
-            assertThat(member.news()).containsExactly(id + "/1/" + id);
-            member.puback(id);
+            assertThat(worker.news()).containsExactly(id + "/1/" + id);
+            worker.puback(id);
         }
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.mqtt.ReasonCode;
@@ -24,7 +24,7 @@ class KeyLockTest {
     @ValueSource(ints = {1, 2})
     void sendsTheNextMessageOfAKeyWhenTheOneBeforeIsAcknowledged(int shards) {
         SharedWorld world = new SharedWorld(shards, KEYED);
-        TestPeer a = world.member("a", 10);
+        TestPeer a = world.worker("a", 10);
         world.publish("x", 1, 2, 3);
         world.publish("y", 4);
         assertThat(a.news()).containsExactly("1/1/1", "4/1/2");
@@ -41,7 +41,7 @@ class KeyLockTest {
     @ValueSource(ints = {1, 2})
     void aNegativeAcknowledgementFreesTheKey(int shards) {
         SharedWorld world = new SharedWorld(shards, KEYED);
-        TestPeer a = world.member("a", 10);
+        TestPeer a = world.worker("a", 10);
         world.publish("x", 1, 2);
         a.refuse(1);
         world.run();
@@ -55,7 +55,7 @@ class KeyLockTest {
     @ValueSource(ints = {1, 2})
     void aKeyIsFreeAfterPubcompNotAfterPubrec(int shards) {
         SharedWorld world = new SharedWorld(shards, KEYED);
-        TestPeer a = world.member("a", 10);
+        TestPeer a = world.worker("a", 10);
         world.publish("x", 2, new int[] {1, 2});
         a.pubrec(1);
         world.run();
@@ -69,7 +69,7 @@ class KeyLockTest {
     @ValueSource(ints = {1, 2})
     void qos0IsDoneWhenItIsSentAndKeepsItsPlaceInTheKeyQueue(int shards) {
         SharedWorld world = new SharedWorld(shards, KEYED);
-        TestPeer a = world.member("a", 10);
+        TestPeer a = world.worker("a", 10);
         world.publish("x", 0, new int[] {1, 2});
         assertThat(a.news()).containsExactly("1/0/0", "2/0/0");
         world.publish("x", 3);
@@ -84,11 +84,11 @@ class KeyLockTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void whatALostMemberHadGoesOutBeforeLaterOnesOfItsKey(int shards) {
+    void whatALostWorkerHadGoesOutBeforeLaterOnesOfItsKey(int shards) {
         SharedWorld world = new SharedWorld(shards, KEYED);
-        TestPeer a = world.member("a", 10);
+        TestPeer a = world.worker("a", 10);
         world.publish("x", 1, 2, 3);
-        TestPeer b = world.member("b", 10);
+        TestPeer b = world.worker("b", 10);
         assertThat(b.news()).as("nothing moves while it is in flight").isEmpty();
         a.drop();
         world.run();
@@ -104,7 +104,7 @@ class KeyLockTest {
     @ValueSource(ints = {1, 2})
     void whoComesBackBeforeAnotherTookItsMessageHoldsTheKeyAgain(int shards) {
         SharedWorld world = new SharedWorld(shards, KEYED);
-        TestPeer a = world.member("a", 10);
+        TestPeer a = world.worker("a", 10);
         world.publish("x", 1, 2);
         a.drop();
         world.run();
@@ -126,7 +126,7 @@ class KeyLockTest {
     @ValueSource(ints = {1, 2})
     void acknowledgingAtOnceAfterTheReturnFreesTheKeyToo(int shards) {
         SharedWorld world = new SharedWorld(shards, KEYED);
-        TestPeer a = world.member("a", 10);
+        TestPeer a = world.worker("a", 10);
         world.publish("x", 1, 2);
         a.drop();
         // Nobody runs between: the offer, the return and the acknowledgement meet at the owner.
@@ -142,8 +142,8 @@ class KeyLockTest {
     @ValueSource(ints = {1, 2})
     void aTakeoverHoldsItsKeys(int shards) {
         SharedWorld world = new SharedWorld(shards, KEYED);
-        TestPeer a = world.member("a", 10);
-        TestPeer b = world.member("b", 10);
+        TestPeer a = world.worker("a", 10);
+        TestPeer b = world.worker("b", 10);
         world.publish("x", 1, 2);
         TestPeer holder = a.news().isEmpty() ? b : a;
         TestPeer again = TestPeer.connect(world.first, holder == a ? "a" : "b", 10);
@@ -157,10 +157,10 @@ class KeyLockTest {
     @ValueSource(ints = {1, 2})
     void whatALeaverWasSentKeepsItsKeyUntilItIsDoneOrLost(int shards) {
         SharedWorld world = new SharedWorld(shards, KEYED);
-        TestPeer a = world.member("a", 10);
+        TestPeer a = world.worker("a", 10);
         world.publish("x", 1, 2);
         world.publish("y", 3, 4);
-        TestPeer b = world.member("b", 10);
+        TestPeer b = world.worker("b", 10);
         a.unsubscribe(SharedWorld.FILTER);
         world.run();
         assertThat(b.news()).isEmpty();
@@ -179,11 +179,11 @@ class KeyLockTest {
     @ValueSource(ints = {1, 2})
     void aKeyWhoseQos2ExchangeIsAwayWaitsUntilTheSessionIsRemoved(int shards) {
         SharedWorld world = new SharedWorld(shards, KEYED);
-        TestPeer a = world.member("a", 10);
+        TestPeer a = world.worker("a", 10);
         world.publish("x", 2, new int[] {1, 2});
         world.publish("y", 2, new int[] {3, 4});
         a.pubrec(2);
-        TestPeer b = world.member("b", 10);
+        TestPeer b = world.worker("b", 10);
         a.drop();
         world.run();
         assertThat(b.news()).isEmpty();
@@ -201,7 +201,7 @@ class KeyLockTest {
         TestPeer a = TestPeer.connectForNow(world.first, "a");
         a.subscribe(SharedWorld.FILTER, 1);
         world.publish("x", 1, 2);
-        TestPeer b = world.member("b", 10);
+        TestPeer b = world.worker("b", 10);
         a.drop();
         world.run();
         assertThat(b.news()).containsExactly("1/1/1");
@@ -215,7 +215,7 @@ class KeyLockTest {
     @ValueSource(ints = {1, 2})
     void whatExpiresOrIsTooLargeFreesItsKey(int shards) {
         SharedWorld world = new SharedWorld(shards, KEYED);
-        TestPeer a = world.member("a", 10);
+        TestPeer a = world.worker("a", 10);
         world.publish("x", 1);
         world.publisher.publish("k/x", 1, 2, 1);
         world.publish("x", 3);
@@ -237,16 +237,16 @@ class KeyLockTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void whatIsKeptForAnAbsentMemberHoldsItsKeyAndWhatIsDroppedThereDoesNot(int shards) {
+    void whatIsKeptForAnAbsentWorkerHoldsItsKeyAndWhatIsDroppedThereDoesNot(int shards) {
         SharedWorld world =
                 new SharedWorld(
                         shards,
                         SharedWorld.settings(
                                 StrategyName.KEY_SHARED,
-                                OfflineMembers.KEEP,
+                                OfflineWorkers.KEEP,
                                 Overflow.SLOW,
                                 1_000));
-        TestPeer a = world.member("a", 10);
+        TestPeer a = world.worker("a", 10);
         a.drop();
         world.run();
         world.publish("x", 1, 2);
@@ -266,8 +266,8 @@ class KeyLockTest {
     @ValueSource(ints = {1, 2})
     void aFullOwnerHoldsUpItsOwnKeysAlone(int shards) {
         SharedWorld world = new SharedWorld(shards, KEYED);
-        TestPeer a = world.member("a", 1);
-        TestPeer b = world.member("b", 1);
+        TestPeer a = world.worker("a", 1);
+        TestPeer b = world.worker("b", 1);
         for (int key = 0; key < 20; key++) {
             world.publish("key" + key, key);
         }
@@ -289,7 +289,7 @@ class KeyLockTest {
     @Test
     void dropOldestKeepsTheNewestOfAKeyQueueAndTouchesNoOther() {
         SharedWorld world = new SharedWorld(2, bounded(Overflow.DROP_OLDEST));
-        TestPeer a = world.member("a", 10);
+        TestPeer a = world.worker("a", 10);
         world.publish("x", 1, 2, 3, 4, 5);
         world.publish("y", 6, 7);
         assertThat(world.node.dropped(DropReason.LANE_FULL)).isEqualTo(2);
@@ -304,7 +304,7 @@ class KeyLockTest {
     @Test
     void rejectNewRefusesThePublishersOfAFullKeyQueueOnly() {
         SharedWorld world = new SharedWorld(2, bounded(Overflow.REJECT_NEW));
-        TestPeer a = world.member("a", 10);
+        TestPeer a = world.worker("a", 10);
         world.publish("x", 1, 2, 3);
         world.publish("x", 4);
         assertThat(world.publisher.refusals).containsExactly(ReasonCode.QUOTA_EXCEEDED);
@@ -322,8 +322,8 @@ class KeyLockTest {
                 new SharedWorld(
                         2,
                         SharedWorld.settings(
-                                StrategyName.KEY_SHARED, OfflineMembers.SKIP, Overflow.SLOW, 4));
-        TestPeer a = world.member("a", 10);
+                                StrategyName.KEY_SHARED, OfflineWorkers.SKIP, Overflow.SLOW, 4));
+        TestPeer a = world.worker("a", 10);
         TestPeer other = TestPeer.connect(world.last, "other", 100);
         world.publish("x", 1, 2, 3);
         world.publisher.news();
@@ -344,8 +344,8 @@ class KeyLockTest {
                 new SharedWorld(
                         2,
                         SharedWorld.settings(
-                                StrategyName.KEY_SHARED, OfflineMembers.SKIP, Overflow.SLOW, 4));
-        world.member("a", 10);
+                                StrategyName.KEY_SHARED, OfflineWorkers.SKIP, Overflow.SLOW, 4));
+        world.worker("a", 10);
         world.publish("x", 1, 2, 3);
         world.publisher.news();
         world.publish("x", 4, 5);
@@ -360,7 +360,7 @@ class KeyLockTest {
     }
 
     @Test
-    void membersTakeTheKeysThatTheyAskForAndOthersAreSkipped() {
+    void workersTakeTheKeysThatTheyAskForAndOthersAreSkipped() {
         SharedWorld world = new SharedWorld(2, KEYED);
         TestPeer a = TestPeer.connect(world.first, "a", 10);
         a.subscribe(SharedWorld.FILTER, 1, filters("k/ship*", "k/pay?"));
@@ -390,7 +390,7 @@ class KeyLockTest {
     }
 
     @Test
-    void qos0MembersAreRefusedWithTheReason() {
+    void qos0WorkersAreRefusedWithTheReason() {
         SharedWorld world = new SharedWorld(1, KEYED);
         TestPeer a = TestPeer.connect(world.first, "a", 10);
         a.subscribe(SharedWorld.FILTER, 0);
@@ -405,25 +405,25 @@ class KeyLockTest {
     }
 
     @Test
-    void aGroupTakesNoMoreMembersThanItMay() {
+    void aGroupTakesNoMoreWorkersThanItMay() {
         SharedWorld world = new SharedWorld(1, KEYED);
-        world.member("a", 1);
-        world.member("b", 1);
-        world.member("c", 1);
-        TestPeer d = world.member("d", 1);
+        world.worker("a", 1);
+        world.worker("b", 1);
+        world.worker("c", 1);
+        TestPeer d = world.worker("d", 1);
         assertThat(d.subscribed).singleElement().asString().startsWith("97: ").contains("3");
         long before = world.node.sessionMemoryUsed();
-        world.member("d", 1);
+        world.worker("d", 1);
         assertThat(world.node.sessionMemoryUsed()).isEqualTo(before);
-        TestPeer a = world.member("a", 2);
+        TestPeer a = world.worker("a", 2);
         assertThat(a.subscribed).as("it is a member").containsExactly("2");
     }
 
     @Test
-    void anExclusiveGroupHasOneMemberAlsoWhileThatIsAway() {
+    void anExclusiveGroupHasOneWorkerAlsoWhileThatIsAway() {
         SharedWorld world = new SharedWorld(1, SharedWorld.settings(StrategyName.EXCLUSIVE));
-        TestPeer a = world.member("a", 1);
-        TestPeer b = world.member("b", 1);
+        TestPeer a = world.worker("a", 1);
+        TestPeer b = world.worker("b", 1);
         assertThat(b.subscribed)
                 .singleElement()
                 .asString()
@@ -439,7 +439,7 @@ class KeyLockTest {
     }
 
     private static GroupSettings bounded(Overflow overflow) {
-        return SharedWorld.settings(StrategyName.KEY_SHARED, OfflineMembers.SKIP, overflow, 2);
+        return SharedWorld.settings(StrategyName.KEY_SHARED, OfflineWorkers.SKIP, overflow, 2);
     }
 
     private static List<UserProperty> filters(String... globs) {

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 /**
  * What {@code key_shared} promises: in the whole group one unacknowledged message per key at any
  * moment, those of one key in the order of their publication, what came back before what is newer,
- * and no key for a member that does not take it. It holds for a key when all that was published
+ * and no key for a worker that does not take it. It holds for a key when all that was published
  * before the group became {@code key_shared} is done.
  */
 final class KeyOrder {
@@ -71,7 +71,7 @@ final class KeyOrder {
         simulation.ledger.obligations.stream().filter(o -> !o.isDone()).forEach(this::owed);
     }
 
-    /** A member is sent a message of the group, for the first time or instead of another member. */
+    /** A worker is sent a message of the group, for the first time or instead of another worker. */
     void sent(ExpectedDelivery obligation, Group group, ModelSubscription subscription) {
         simulation.check(!obligation.passed, "after a later message of its key: %s", obligation);
         simulation.check(
@@ -123,7 +123,7 @@ final class KeyOrder {
 
     /**
      * What an owner that was lost had not acknowledged comes before what the next owner gets: for
-     * strategies where one member has all of a line.
+     * strategies where one worker has all of a line.
      */
     void succeeds(ExpectedDelivery obligation, Group group, ModelSession to) {
         PolicyModel regime = simulation.regimes.of(group);
@@ -158,7 +158,7 @@ final class KeyOrder {
         simulation.check(!obligation.passed, "begun after it, and yet unfinished: %s", obligation);
     }
 
-    /** Whether a message may wait though members are there: for its key, or for who takes it. */
+    /** Whether a message may wait though workers are there: for its key, or for who takes it. */
     boolean mayWait(ExpectedDelivery obligation, Group group) {
         PolicyModel regime = simulation.regimes.of(group);
         if (!regime.isKeyShared() || obligation.isDone()) {
@@ -180,7 +180,7 @@ final class KeyOrder {
                 return true;
             }
         }
-        // Or it is kept for a member, and so does not show.
+        // Or it is kept for a worker, and so does not show.
         return simulation.sessions.stream()
                 .anyMatch(s -> !s.core.isOnline() && s.core.queued() > 0);
     }

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Several nodes with a group that keeps order by key, and what its members got of each key. It
+ * Several nodes with a group that keeps order by key, and what its workers got of each key. It
  * fails as soon as two messages of a key are out at a time, or one comes out of order. One thread.
  */
 final class KeyQueueCluster {
@@ -26,17 +26,17 @@ final class KeyQueueCluster {
             new GroupSettings(
                     "test",
                     SharedWorld.settings(StrategyName.KEY_SHARED).choice(),
-                    GroupSettings.DEFAULTS.offlineMembers(),
+                    GroupSettings.DEFAULTS.offlineWorkers(),
                     GroupSettings.DEFAULTS.backlog(),
                     100,
                     GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
 
     final ClusterWorld world;
-    final Map<String, ClusterClient> members = new LinkedHashMap<>();
+    final Map<String, ClusterClient> workers = new LinkedHashMap<>();
     final Map<String, String> places = new TreeMap<>();
     final Map<String, ClusterClient> publishers = new HashMap<>();
 
-    /** Payloads "key number" by key, in the order in which members got them. */
+    /** Payloads "key number" by key, in the order in which workers got them. */
     final Map<String, List<Integer>> received = new HashMap<>();
 
     final Map<String, Integer> published = new HashMap<>();
@@ -53,19 +53,19 @@ final class KeyQueueCluster {
         world = new ClusterWorld(seed, 2, SETTINGS, true, nodes);
     }
 
-    ClusterClient member(String node, String id) {
-        ClusterClient member = world.box(node).client(0, id).subscribe(GROUP, 1).stuck();
-        members.put(id, member);
+    ClusterClient worker(String node, String id) {
+        ClusterClient worker = world.box(node).client(0, id).subscribe(GROUP, 1).stuck();
+        workers.put(id, worker);
         places.put(id, node);
         settle();
-        List<String> answers = member.answers();
+        List<String> answers = worker.answers();
         if (answers.isEmpty()) {
             // A new node cannot tell a registered node that has gone from one that is starting.
             pass(ClusterWorld.SETTINGS.agreementWait());
-            answers = member.answers();
+            answers = worker.answers();
         }
         assertThat(answers).containsExactly("SUBACK 1");
-        return member;
+        return worker;
     }
 
     /** Each key has one publisher, so that there is one order. */
@@ -105,10 +105,10 @@ final class KeyQueueCluster {
 
     private void look() {
         Map<String, String> held = new HashMap<>();
-        members.forEach(
-                (id, member) -> {
-                    member.news().forEach(this::arrives);
-                    for (String payload : member.unacknowledged()) {
+        workers.forEach(
+                (id, worker) -> {
+                    worker.news().forEach(this::arrives);
+                    for (String payload : worker.unacknowledged()) {
                         String before = held.put(key(payload), payload + " at " + id);
                         if (ordered) {
                             assertThat(before).as(payload + " at " + id + " beside").isNull();
@@ -146,7 +146,7 @@ final class KeyQueueCluster {
                 (id, place) -> {
                     if (place.equals(node)) {
                         away.add(id);
-                        Objects.requireNonNull(members.remove(id)).drop();
+                        Objects.requireNonNull(workers.remove(id)).drop();
                     }
                 });
         boolean done = false;
@@ -169,25 +169,25 @@ final class KeyQueueCluster {
     void kill(String node) {
         lossy = true;
         places.values().removeIf(node::equals);
-        members.keySet().retainAll(places.keySet());
+        workers.keySet().retainAll(places.keySet());
         world.kill(node);
         settle();
     }
 
     /** The client of a session connects there. */
     private boolean comes(String node, String id) {
-        members.put(id, world.box(node).client(random.nextInt(2), id).stuck());
+        workers.put(id, world.box(node).client(random.nextInt(2), id).stuck());
         places.put(id, node);
         return true;
     }
 
-    /** Members acknowledge one after the other, until nothing is left. */
+    /** Workers acknowledge one after the other, until nothing is left. */
     void finish() {
         for (int i = 0; i < 10_000; i++) {
             boolean idle = true;
-            for (ClusterClient member : members.values()) {
-                if (!member.unacknowledged().isEmpty()) {
-                    member.acknowledgeOne();
+            for (ClusterClient worker : workers.values()) {
+                if (!worker.unacknowledged().isEmpty()) {
+                    worker.acknowledgeOne();
                     settle();
                     idle = false;
                 }

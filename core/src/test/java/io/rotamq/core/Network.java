@@ -281,27 +281,27 @@ final class Network {
             int most =
                     regime.strategy() == StrategyName.EXCLUSIVE
                             ? 1
-                            : regime.settings.maximumMembers();
+                            : regime.settings.maximumWorkers();
             if (regime.isKeyShared() && wanted.qos() == 0) {
                 code = ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
-            } else if (!isMember && members(wanted.filter()) >= most) {
+            } else if (!isMember && workers(wanted.filter()) >= most) {
                 code = ReasonCode.QUOTA_EXCEEDED;
             }
         }
         return code;
     }
 
-    private int members(SubscriptionFilter filter) {
-        int[] members = new int[1];
+    private int workers(SubscriptionFilter filter) {
+        int[] workers = new int[1];
         simulation
                 .node()
                 .forEachGroup(
                         group ->
-                                members[0] +=
+                                workers[0] +=
                                         DeliveryLedger.isOf(group, filter)
                                                 ? group.roster().size()
                                                 : 0);
-        return members[0];
+        return workers[0];
     }
 
     private void unsubscribed(Link link, Unsubscribe unsubscribe) {

@@ -108,7 +108,7 @@ public final class NodeInternals {
         return Long.bitCount(node.shared().routes().match(TopicName.of(topic)).peers());
     }
 
-    /** The group as a node knows it; null if it knows no member. */
+    /** The group as a node knows it; null if it knows no worker. */
     public static @Nullable Group group(Node node, String name) {
         SubscriptionFilter filter = Objects.requireNonNull(SubscriptionFilter.parse(name));
         return node.group(Objects.requireNonNull(filter.shareName()), filter.filter());

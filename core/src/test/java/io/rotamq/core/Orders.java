@@ -13,8 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Order by publisher, topic and QoS: for each plain subscription, for each member of a group, and
- * where one member is active at a time, for the group. Messages that were given back are exempt.
+ * Order by publisher, topic and QoS: for each plain subscription, for each worker of a group, and
+ * where one worker is active at a time, for the group. Messages that were given back are exempt.
  */
 final class Orders {
     private static final Set<StrategyName> ONE_ACTIVE =
@@ -41,7 +41,7 @@ final class Orders {
             int qos,
             int delivered) {}
 
-    /** Members of the session's groups may have to be replaced: order is not kept across that. */
+    /** Workers of the session's groups may have to be replaced: order is not kept across that. */
     void disturbed(@Nullable ModelSession session) {
         if (session != null) {
             session.subscriptions.keySet().forEach(this::disturbed);
@@ -106,7 +106,7 @@ final class Orders {
     }
 
     /**
-     * Whether the message may have been given back: a member lost its connection or left since, or
+     * Whether the message may have been given back: a worker lost its connection or left since, or
      * its socket was full when a delivery at QoS 0 reached it, or nothing is kept any more.
      */
     private boolean isDisturbed(ExpectedDelivery obligation, ExpectedDelivery before) {

@@ -1,7 +1,7 @@
 package io.rotamq.core;
 
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 
 /** The settings of one kind of group, which may change while it works, and since when they hold. */
@@ -10,7 +10,7 @@ final class PolicyModel {
 
     GroupSettings settings;
 
-    /** Rises whenever members are chosen by another rule. */
+    /** Rises whenever workers are chosen by another rule. */
     int number;
 
     /** How often anything about them changed. */
@@ -22,13 +22,13 @@ final class PolicyModel {
     /** Publishes up to this one may still have been routed by any settings before. */
     private int latest;
 
-    /** The latest step at which the work of absent members went to others. */
+    /** The latest step at which the work of absent workers went to others. */
     private int skipped = -1;
 
     /** The latest step at which order was kept by key. */
     private int keyed = -1;
 
-    /** The latest step at which what was kept for absent members was given to others. */
+    /** The latest step at which what was kept for absent workers was given to others. */
     int gaveUpKeeping = -1;
 
     PolicyModel(GroupSettings settings) {
@@ -41,7 +41,7 @@ final class PolicyModel {
         skipped = isSkipping() ? step : skipped;
         keyed = isKeyShared() ? step : keyed;
         gaveUpKeeping =
-                !isSkipping() && next.offlineMembers() == OfflineMembers.SKIP
+                !isSkipping() && next.offlineWorkers() == OfflineWorkers.SKIP
                         ? step
                         : gaveUpKeeping;
         if (!next.equals(settings)) {
@@ -86,10 +86,10 @@ final class PolicyModel {
     }
 
     boolean isSkipping() {
-        return settings.offlineMembers() == OfflineMembers.SKIP;
+        return settings.offlineWorkers() == OfflineWorkers.SKIP;
     }
 
-    /** Whether absent members lost their work at that step or later. */
+    /** Whether absent workers lost their work at that step or later. */
     boolean skippedSince(int step) {
         return skipped >= step;
     }

@@ -8,7 +8,7 @@ import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.mqtt.ConnectProperties;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -180,10 +180,10 @@ final class Quiescence {
                         .filter(o -> simulation.keys.mayWait(o, group))
                         .count();
         if (!regime.isSkipping() && !regime.isKeyShared()) {
-            mayWait = keptForFullMembers(group);
+            mayWait = keptForFullWorkers(group);
         }
         for (int i = 0; i < group.roster().size(); i++) {
-            boolean takes = group.roster().member(i).recipient().isOnline();
+            boolean takes = group.roster().worker(i).recipient().isOnline();
             simulation.check(
                     !takes || group.pending() <= mayWait,
                     "%s wait in %s although a member could take them",
@@ -193,12 +193,12 @@ final class Quiescence {
     }
 
     /** Under {@code keep}, the share of an offline owner with a long queue stays in the backlog. */
-    private static long keptForFullMembers(Group group) {
+    private static long keptForFullWorkers(Group group) {
         long resident = 0;
         for (int i = 0; i < group.roster().size(); i++) {
-            Member member = Member.of(group.roster().member(i));
-            if (!member.recipient().isOnline() && !member.recipient().hasOfflineRoom()) {
-                resident += member.backlog();
+            Worker worker = Worker.of(group.roster().worker(i));
+            if (!worker.recipient().isOnline() && !worker.recipient().hasOfflineRoom()) {
+                resident += worker.backlog();
             }
         }
         return resident == 0 ? 0 : resident + group.paged().messages();
@@ -209,7 +209,7 @@ final class Quiescence {
     }
 
     /**
-     * What may be kept beyond a limit: what members return, what shards admitted at one time, and
+     * What may be kept beyond a limit: what workers return, what shards admitted at one time, and
      * the windows of slowed publishers.
      */
     private int excess(BacklogLimits limits) {
@@ -240,11 +240,11 @@ final class Quiescence {
     }
 
     private void checkMembership() {
-        Map<SubscriptionFilter, Integer> members = new HashMap<>();
+        Map<SubscriptionFilter, Integer> workers = new HashMap<>();
         for (ModelSession session : simulation.sessions) {
             for (SubscriptionFilter filter : session.subscriptions.keySet()) {
                 if (filter.isShared()) {
-                    members.merge(filter, 1, Integer::sum);
+                    workers.merge(filter, 1, Integer::sum);
                 }
             }
         }
@@ -254,7 +254,7 @@ final class Quiescence {
                                 found.put(
                                         new SubscriptionFilter(group.shareName(), group.filter()),
                                         group.roster().size()));
-        simulation.check(members.equals(found), "members are %s instead of %s", found, members);
+        simulation.check(workers.equals(found), "members are %s instead of %s", found, workers);
         simulation.check(node().groups() == found.size(), "%s groups", node().groups());
         simulation.check(
                 node().sessions() == simulation.sessions.size(), "%s sessions", node().sessions());

@@ -8,7 +8,7 @@ import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.InitialPick;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.RetryPolicy;
@@ -137,7 +137,7 @@ record Scenario(
         return new GroupSettings(
                 "scenario",
                 choice(random),
-                random.nextInt(3) == 0 ? OfflineMembers.KEEP : OfflineMembers.SKIP,
+                random.nextInt(3) == 0 ? OfflineWorkers.KEEP : OfflineWorkers.SKIP,
                 new BacklogLimits(
                         overflows[random.nextInt(overflows.length)],
                         messages,
@@ -178,17 +178,17 @@ record Scenario(
                     new GroupSettings(
                             before.rule(),
                             before.choice(),
-                            other.offlineMembers(),
+                            other.offlineWorkers(),
                             other.backlog(),
-                            other.maximumMembers(),
+                            other.maximumWorkers(),
                             GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
             default ->
                     new GroupSettings(
                             before.rule(),
                             other.choice(),
-                            before.offlineMembers(),
+                            before.offlineWorkers(),
                             before.backlog(),
-                            before.maximumMembers(),
+                            before.maximumWorkers(),
                             GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
         };
     }

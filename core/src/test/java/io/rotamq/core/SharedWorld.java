@@ -7,7 +7,7 @@ import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.InitialPick;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.RetryPolicy;
@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * A node with one or two shards and one kind of group: members on the first shard, the publisher on
+ * A node with one or two shards and one kind of group: workers on the first shard, the publisher on
  * the last one. Messages arrive when the test lets the shards run.
  */
 final class SharedWorld {
@@ -50,11 +50,11 @@ final class SharedWorld {
     }
 
     static GroupSettings settings(StrategyName strategy) {
-        return settings(strategy, OfflineMembers.SKIP, Overflow.SLOW, 1_000);
+        return settings(strategy, OfflineWorkers.SKIP, Overflow.SLOW, 1_000);
     }
 
     static GroupSettings settings(
-            StrategyName strategy, OfflineMembers offline, Overflow overflow, int keyQueue) {
+            StrategyName strategy, OfflineWorkers offline, Overflow overflow, int keyQueue) {
         return new GroupSettings(
                 "test",
                 new Choice(strategy, InitialPick.HASH_CLIENTID, RoutingKey.BY_TOPIC),
@@ -71,11 +71,11 @@ final class SharedWorld {
                 GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
     }
 
-    /** A member with so much window, on the first shard. */
-    TestPeer member(String clientId, int window) {
-        TestPeer member = TestPeer.connect(first, clientId, window);
-        member.subscribe(FILTER, 2);
-        return member;
+    /** A worker with so much window, on the first shard. */
+    TestPeer worker(String clientId, int window) {
+        TestPeer worker = TestPeer.connect(first, clientId, window);
+        worker.subscribe(FILTER, 2);
+        return worker;
     }
 
     void publish(String key, int... numbers) {

@@ -43,8 +43,8 @@ class SimulationTest {
     }
 
     /**
-     * A retained copy survives the crash that takes the live one; and a member that has
-     * unsubscribed and then disconnects gives its messages back, although offline members keep
+     * A retained copy survives the crash that takes the live one; and a worker that has
+     * unsubscribed and then disconnects gives its messages back, although offline workers keep
      * theirs.
      */
     @ParameterizedTest

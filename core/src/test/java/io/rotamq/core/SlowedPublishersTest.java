@@ -51,7 +51,7 @@ class SlowedPublishersTest {
                     new GroupSettings(
                             "test",
                             usual.choice(),
-                            usual.offlineMembers(),
+                            usual.offlineWorkers(),
                             new BacklogLimits(
                                     Overflow.SLOW,
                                     messages,
@@ -76,14 +76,14 @@ class SlowedPublishersTest {
         }
     }
 
-    /** The numbers of the messages that the member gets, if it acknowledges each. */
-    private static List<Integer> drain(SharedWorld world, TestPeer member) {
+    /** The numbers of the messages that the worker gets, if it acknowledges each. */
+    private static List<Integer> drain(SharedWorld world, TestPeer worker) {
         List<Integer> numbers = new ArrayList<>();
-        for (List<String> news = member.news(); !news.isEmpty(); news = member.news()) {
+        for (List<String> news = worker.news(); !news.isEmpty(); news = worker.news()) {
             for (String delivery : news) {
                 String[] parts = delivery.split("/", -1);
                 numbers.add(Integer.parseInt(parts[0]));
-                member.puback(Integer.parseInt(parts[2]));
+                worker.puback(Integer.parseInt(parts[2]));
             }
             world.run();
         }
@@ -94,13 +94,13 @@ class SlowedPublishersTest {
     @EnumSource
     void nothingIsDroppedWithinTheTimeLimit(Limit limit) {
         SharedWorld world = limit.world();
-        TestPeer member = world.member("a", 1);
+        TestPeer worker = world.worker("a", 1);
         fillWindows(world);
         world.pass(SLOW_LIMIT - 1_000);
         world.publish("hot", SENT + 1);
 
         assertThat(world.publisher.news()).isEmpty();
-        assertThat(drain(world, member))
+        assertThat(drain(world, worker))
                 .isEqualTo(IntStream.rangeClosed(1, SENT + 1).boxed().toList());
         assertThat(world.publisher.news()).containsExactly("PUBACK " + (SENT + 1));
     }
@@ -109,22 +109,22 @@ class SlowedPublishersTest {
     @EnumSource
     void publishesAreRefusedAfterTheTimeLimitUntilThereIsRoom(Limit limit) {
         SharedWorld world = limit.world();
-        TestPeer member = world.member("a", 1);
+        TestPeer worker = world.worker("a", 1);
         fillWindows(world);
         world.pass(SLOW_LIMIT + 1_000);
         world.publish("hot", SENT + 1);
 
         assertThat(world.node.dropped(DropReason.BACKLOG_REJECTED)).isEqualTo(1);
-        assertThat(drain(world, member)).isEqualTo(IntStream.rangeClosed(1, SENT).boxed().toList());
+        assertThat(drain(world, worker)).isEqualTo(IntStream.rangeClosed(1, SENT).boxed().toList());
         world.publish("hot", SENT + 2);
-        assertThat(drain(world, member)).containsExactly(SENT + 2);
+        assertThat(drain(world, worker)).containsExactly(SENT + 2);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"MESSAGES_OF_KEYS", "ONE_KEY"})
     void qos0IsDroppedAtTheLimit(Limit limit) {
         SharedWorld world = limit.world();
-        world.member("a", 1);
+        world.worker("a", 1);
         world.publish("hot", 1);
         world.publish("hot", 0, IntStream.rangeClosed(2, SENT).toArray());
 

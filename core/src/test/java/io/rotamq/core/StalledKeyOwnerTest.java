@@ -18,9 +18,9 @@ class StalledKeyOwnerTest {
             new GroupSettings(
                     "test",
                     Choice.of(StrategyName.KEY_SHARED),
-                    GroupSettings.OfflineMembers.SKIP,
+                    GroupSettings.OfflineWorkers.SKIP,
                     GroupSettings.DEFAULTS.backlog(),
-                    GroupSettings.DEFAULTS.maximumMembers(),
+                    GroupSettings.DEFAULTS.maximumWorkers(),
                     GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
 
     @Test

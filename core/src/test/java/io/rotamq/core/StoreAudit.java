@@ -74,10 +74,10 @@ final class StoreAudit {
             return o.granted > 0 && simulation.sessions.contains(o.session);
         }
         boolean begun = o.holder != null && o.holder.qos == 2 && o.holder.session.hasEnded();
-        return !begun && !group.hasEnded() && hasDurableMember(group);
+        return !begun && !group.hasEnded() && hasDurableWorker(group);
     }
 
-    private boolean hasDurableMember(Group group) {
+    private boolean hasDurableWorker(Group group) {
         return simulation.sessions.stream()
                 .anyMatch(
                         session ->

@@ -83,7 +83,7 @@ class PublisherOrderIT extends BrokerFixture {
     void firstReceptionsKeepTheirOrderWhenThePublisherReconnects(int qos) {
         RawClient subscriber = broker.v5();
         subscriber.subscribe(topic, qos);
-        RawClient member = member(qos);
+        RawClient worker = member(qos);
         String id = Fresh.id();
         RawClient source = broker.client(lasting(id));
         List<String> seen = new ArrayList<>();
@@ -101,7 +101,7 @@ class PublisherOrderIT extends BrokerFixture {
                 complete(source, qos, i);
             }
             takeNew(subscriber, qos, 10 * round + 10, seen);
-            takeNew(member, qos, 10 * round + 10, seenByGroup);
+            takeNew(worker, qos, 10 * round + 10, seenByGroup);
         }
         assertThat(seen).isEqualTo(numbers(1, 200));
         assertThat(seenByGroup).isEqualTo(numbers(1, 200));
@@ -254,12 +254,12 @@ class PublisherOrderIT extends BrokerFixture {
 
     @Test
     @Tag("C156")
-    void everyMemberSeesEachPublishersStreamInOrderUnderFullLoad() {
-        List<HiveMq5> members = new ArrayList<>();
+    void everyWorkerSeesEachPublishersStreamInOrderUnderFullLoad() {
+        List<HiveMq5> workers = new ArrayList<>();
         List<HiveMq5> publishers = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
-            members.add(HiveMq5.connect(broker));
-            members.get(i).subscribe(shared, 1);
+            workers.add(HiveMq5.connect(broker));
+            workers.get(i).subscribe(shared, 1);
             publishers.add(HiveMq5.connect(broker));
         }
         publishers.parallelStream()
@@ -270,19 +270,19 @@ class PublisherOrderIT extends BrokerFixture {
                                     numbers(1, 3_000).stream().map(n -> own + ":" + n).toList();
                             each.publishAll(topic, payloads, 1);
                         });
-        Inbox.awaitTotal(12_000, members.stream().map(HiveMq5::inbox).toList());
-        for (HiveMq5 member : members) {
+        Inbox.awaitTotal(12_000, workers.stream().map(HiveMq5::inbox).toList());
+        for (HiveMq5 worker : workers) {
             for (int own = 0; own < 4; own++) {
                 String prefix = own + ":";
                 List<Integer> stream =
-                        member.inbox().payloads().stream()
+                        worker.inbox().payloads().stream()
                                 .filter(text -> text.startsWith(prefix))
                                 .map(text -> Integer.valueOf(text.substring(prefix.length())))
                                 .toList();
                 assertThat(stream).isSorted().doesNotHaveDuplicates();
             }
         }
-        members.forEach(HiveMq5::close);
+        workers.forEach(HiveMq5::close);
         publishers.forEach(HiveMq5::close);
     }
 }

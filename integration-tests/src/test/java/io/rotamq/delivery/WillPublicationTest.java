@@ -131,7 +131,7 @@ class WillPublicationTest extends BrokerFixture {
     @ParameterizedTest(name = "QoS {0}, retain {1}")
     @Tag("C62")
     @CsvSource({"0, false", "1, false", "2, false", "0, true", "1, true", "2, true"})
-    void aWillIsPublishedAtItsQosToPlainSubscribersAndOneMember(int qos, boolean retained) {
+    void aWillIsPublishedAtItsQosToPlainSubscribersAndOneWorker(int qos, boolean retained) {
         RawClient first = member(2);
         RawClient second = member(2);
         WillMessage will = will("bye").qos(qos);

@@ -62,7 +62,7 @@ class ClusterExplainIT {
                 "cluster.etcd.endpoints=" + etcd.endpoint());
     }
 
-    private RawClient member(TestBroker node, String name) {
+    private RawClient worker(TestBroker node, String name) {
         RawClient client = node.client(ConnectPacket.v5(name));
         client.subscribe("$share/" + id + "/" + topic + "/#", 1);
         for (Operator each : List.of(atOne, atTwo)) {
@@ -74,12 +74,12 @@ class ClusterExplainIT {
 
     @Test
     void tracesHopsAndLabelsARedispatchFromAnotherNode() {
-        RawClient first = member(two, "first");
+        RawClient first = worker(two, "first");
         String ofGroup = atOne.trace("'group':'" + id + "'");
         String ofClient = atOne.trace("'client':'second'");
         one.v5().publish(topic, "", 1);
         first.delivery();
-        RawClient second = member(one, "second");
+        RawClient second = worker(one, "second");
         first.reset();
         second.receive();
         assertThat(rows(atTwo.finish(ofGroup, "ack", 1), "node", "type", "copy"))
@@ -102,7 +102,7 @@ class ClusterExplainIT {
 
     @Test
     void explainsAndTracesAPlainSubscriberOfAnotherNode() {
-        RawClient client = member(two, id);
+        RawClient client = worker(two, id);
         client.subscribe(SubscribePacket.id(1).filter("plain/" + topic, 1).identifier(7));
         JsonNode explanation = atOne.explain("plain/" + topic, "client=" + id);
         assertThat(row(explanation, "node") + explanation.at("/deliveries/0/identifiers"))
@@ -120,8 +120,8 @@ class ClusterExplainIT {
     @ValueSource(strings = {"round_robin_per_group", "key_shared"})
     void predictsTheChoiceOfTheNodeThatDecides(String strategy) {
         one.admin().rule(id, "*", "\"strategy\":\"" + strategy + "\",\"key\":\"topic\"");
-        Map<String, RawClient> members =
-                Map.of(id + "a", member(one, id + "a"), id + "b", member(two, id + "b"));
+        Map<String, RawClient> workers =
+                Map.of(id + "a", worker(one, id + "a"), id + "b", worker(two, id + "b"));
         RawClient publisher = two.client(ConnectPacket.v5(id));
         eventually(
                 () ->
@@ -130,7 +130,7 @@ class ClusterExplainIT {
         for (int i = 0; i < 4; i++) {
             String chosen = row(atOne.group(topic + "/" + i, "publisher=" + id), "chosen");
             publisher.publish(topic + "/" + i, "", 1);
-            assertThat(members.get(chosen).receive().topic()).isEqualTo(topic + "/" + i);
+            assertThat(workers.get(chosen).receive().topic()).isEqualTo(topic + "/" + i);
         }
     }
 

@@ -245,10 +245,10 @@ class ExplainIT {
         return options[random.nextInt(options.length)];
     }
 
-    private RawClient member(ConnectPacket connect) {
-        RawClient member = merging.client(connect);
-        member.subscribe("$share/" + id + "/" + root + "/#", 1);
-        return member;
+    private RawClient worker(ConnectPacket connect) {
+        RawClient worker = merging.client(connect);
+        worker.subscribe("$share/" + id + "/" + root + "/#", 1);
+        return worker;
     }
 
     @ParameterizedTest
@@ -263,13 +263,13 @@ class ExplainIT {
                 "failover",
                 "key_shared"
             })
-    void predictsTheMemberWithoutMovingACursorOrTakingCredit(String strategy) {
+    void predictsTheWorkerWithoutMovingACursorOrTakingCredit(String strategy) {
         merging.admin().rule(id, "*", "\"strategy\":\"" + strategy + "\"");
-        Map<String, RawClient> members = new HashMap<>();
+        Map<String, RawClient> workers = new HashMap<>();
         for (int i = 0; i < 3; i++) {
-            members.put(
+            workers.put(
                     id + "-" + i,
-                    member(ConnectPacket.v5(id + "-" + i).with(Property.RECEIVE_MAXIMUM, 1)));
+                    worker(ConnectPacket.v5(id + "-" + i).with(Property.RECEIVE_MAXIMUM, 1)));
         }
         RawClient publisher = merging.client(ConnectPacket.v5(id));
         if (strategy.matches("round_robin|sticky")) {
@@ -277,13 +277,13 @@ class ExplainIT {
             assertThat(row(operator.group(topic, "publisher=" + id), "outcome"))
                     .isEqualTo("random");
             publisher.publish(topic, "first pick", 0);
-            members.values().forEach(each -> each.deliveriesUntilCanary(publisher));
+            workers.values().forEach(each -> each.deliveriesUntilCanary(publisher));
         }
         for (int i = 0; i < 4; i++) {
             JsonNode group = operator.group(topic + i, "publisher=" + id + "&property=key%3Dk" + i);
             assertThat(row(group, "strategy", "outcome")).isEqualTo(strategy + " chosen");
             publisher.publish(PublishPacket.of(topic + i, "").qos(1, 1).user("key", "k" + i));
-            RawClient chosen = members.get(row(group, "chosen"));
+            RawClient chosen = workers.get(row(group, "chosen"));
             assertThat(chosen.receive().topic()).isEqualTo(topic + i);
             chosen.ping();
         }
@@ -291,11 +291,11 @@ class ExplainIT {
 
     @Test
     void saysWhoWouldBePassedOverAndWhy() {
-        RawClient full = member(ConnectPacket.v5("full").with(Property.RECEIVE_MAXIMUM, 1));
+        RawClient full = worker(ConnectPacket.v5("full").with(Property.RECEIVE_MAXIMUM, 1));
         merging.v5().publish(topic, "", 1);
         full.delivery();
-        member(ConnectPacket.v5("offline").lasting(60)).leave();
-        member(ConnectPacket.v5("small").with(Property.MAXIMUM_PACKET_SIZE, 500));
+        worker(ConnectPacket.v5("offline").lasting(60)).leave();
+        worker(ConnectPacket.v5("small").with(Property.MAXIMUM_PACKET_SIZE, 500));
         eventually(
                 () ->
                         assertThat(
@@ -320,9 +320,9 @@ class ExplainIT {
     @Test
     void saysThatAKeyIsInFlight() {
         merging.admin().rule(id, "*", "\"strategy\":\"key_shared\",\"key\":\"topic\"");
-        RawClient member = member(ConnectPacket.v5(id));
+        RawClient worker = worker(ConnectPacket.v5(id));
         merging.v5().publish(topic, "", 1);
-        member.delivery();
+        worker.delivery();
         assertThat(row(operator.group(topic, ""), "outcome", "reason", "key"))
                 .isEqualTo("waits key_in_flight " + topic);
     }

@@ -394,7 +394,7 @@ class CreateGroupIT {
     }
 
     @Test
-    void theMembersOfADeletedGroupGoOnAsAPlainOne() {
+    void theWorkersOfADeletedGroupGoOnAsAPlainOne() {
         succeed("create @ @/#");
         RawClient worker = api.worker(name, named("$share/@/@/#"));
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Consumers on three nodes with a real etcd subscribe to an exclusive group at once. */
+/** Workers on three nodes with a real etcd subscribe to an exclusive group at once. */
 @Tag("full")
 class ExclusiveInClusterIT {
     @Test

@@ -159,9 +159,9 @@ class GroupViewsIT {
         assertWarnsOfHungWorkers(bothKinds());
 
         for (TestGroup group : reporting) {
-            JsonNode member = group.view().at("/members/0");
-            assertThat(member.path("longest-running-seconds").asDouble()).isGreaterThan(9);
-            assertThat(member.path("stuck").asBoolean()).isFalse();
+            JsonNode worker = group.view().at("/members/0");
+            assertThat(worker.path("longest-running-seconds").asDouble()).isGreaterThan(9);
+            assertThat(worker.path("stuck").asBoolean()).isFalse();
             assertThat(group.output("groups show NAME")).doesNotContain("stuck", "warning");
             assertThat(group.output("status")).doesNotContain(group.name);
             assertThat(group.metric("longest_silent_job_seconds")).isEqualTo("0.0");

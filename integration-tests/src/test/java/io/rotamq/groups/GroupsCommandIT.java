@@ -49,9 +49,9 @@ class GroupsCommandIT {
 
     @Test
     void listsTheGroups() {
-        try (RawClient member = broker.v5()) {
-            member.subscribe("$share/work/t/#", 1);
-            member.subscribe("$share/other/x", 1);
+        try (RawClient worker = broker.v5()) {
+            worker.subscribe("$share/work/t/#", 1);
+            worker.subscribe("$share/other/x", 1);
 
             assertThat(groups("list")).isZero();
 
@@ -66,13 +66,13 @@ class GroupsCommandIT {
     }
 
     @Test
-    void showsAGroupAndItsMembers() {
-        try (RawClient member = broker.client(ConnectPacket.v5("worker-1"));
+    void showsAGroupAndItsWorkers() {
+        try (RawClient worker = broker.client(ConnectPacket.v5("worker-1"));
                 RawClient publisher = broker.v5()) {
-            member.subscribe("$share/g/t/+", 1);
+            worker.subscribe("$share/g/t/+", 1);
             publisher.publish("t/1", "x", 1);
-            member.acknowledge(member.delivery());
-            member.ping();
+            worker.acknowledge(worker.delivery());
+            worker.ping();
 
             assertThat(groups("show", "g", "t/+", "--wide")).isZero();
 
@@ -93,8 +93,8 @@ class GroupsCommandIT {
 
     @Test
     void keepsTerminalsFromObeyingWhatClientsChose() {
-        try (RawClient member = broker.v5()) {
-            member.subscribe("$share/g/a\u001b[2J", 1);
+        try (RawClient worker = broker.v5()) {
+            worker.subscribe("$share/g/a\u001b[2J", 1);
 
             assertThat(groups("list")).isZero();
 
@@ -104,8 +104,8 @@ class GroupsCommandIT {
 
     @Test
     void setsListsAndResetsARule() {
-        try (RawClient member = broker.v5()) {
-            member.subscribe("$share/work/t", 1);
+        try (RawClient worker = broker.v5()) {
+            worker.subscribe("$share/work/t", 1);
 
             assertThat(groups("set", "--share", "wo*", "--strategy", "sticky")).isZero();
             assertThat(groups("set", "--share", "wo*", "--max-messages", "5")).isZero();

@@ -55,15 +55,15 @@ class GroupsOverHttpTest {
 
     @Test
     void listsEveryGroupWithItsFigures() throws Exception {
-        try (RawClient member = broker.v5();
+        try (RawClient worker = broker.v5();
                 RawClient publisher = broker.v5()) {
-            member.subscribe("$share/g/t/+", 1);
-            member.subscribe("$queue/q", 0);
+            worker.subscribe("$share/g/t/+", 1);
+            worker.subscribe("$queue/q", 0);
             publisher.publish("t/1", "x", 1);
-            member.acknowledge(member.delivery());
-            member.ping();
+            worker.acknowledge(worker.delivery());
+            worker.ping();
             publisher.publish("t/1", "y", 1);
-            member.delivery();
+            worker.delivery();
 
             JsonNode groups = get("/api/v1/groups").path("items");
 
@@ -82,12 +82,12 @@ class GroupsOverHttpTest {
     }
 
     @Test
-    void showsTheMembersOfAGroup() throws Exception {
-        try (RawClient member = broker.v5();
+    void showsTheWorkersOfAGroup() throws Exception {
+        try (RawClient worker = broker.v5();
                 RawClient publisher = broker.v5()) {
-            member.subscribe("$share/g/a b/+", 1);
+            worker.subscribe("$share/g/a b/+", 1);
             publisher.publish("a b/1", "x", 1);
-            member.delivery();
+            worker.delivery();
 
             JsonNode group = get("/api/v1/group?share=g&filter=a%20b/%2B");
 
@@ -105,18 +105,18 @@ class GroupsOverHttpTest {
     }
 
     @Test
-    void showsWhichKeysAMemberTakes() throws Exception {
+    void showsWhichKeysAWorkerTakes() throws Exception {
         put("{\"strategy\":\"key_shared\",\"key\":\"topic-level:2\"}");
-        try (RawClient member = broker.v5();
+        try (RawClient worker = broker.v5();
                 RawClient publisher = broker.v5()) {
-            member.subscribe(
+            worker.subscribe(
                     SubscribePacket.id(1)
                             .filter("$share/g/t/+", 1)
                             .user("key-filter", "ship*")
                             .user("key-filter", "eu-?"));
             publisher.publish("t/shipment", "x", 1);
             publisher.publish("t/other", "y", 1);
-            member.delivery();
+            worker.delivery();
 
             JsonNode group = get("/api/v1/group?share=g&filter=t/%2B");
 
@@ -129,10 +129,10 @@ class GroupsOverHttpTest {
 
     @Test
     void addsUpGroupsOfAStrategyInTheMetrics() throws Exception {
-        try (RawClient member = broker.v5();
+        try (RawClient worker = broker.v5();
                 RawClient publisher = broker.v5()) {
-            member.subscribe("$share/g/t", 1);
-            member.subscribe("$share/h/t", 1);
+            worker.subscribe("$share/g/t", 1);
+            worker.subscribe("$share/h/t", 1);
             publisher.publish("t", "x", 1);
 
             String metrics = send("GET", "/metrics", null).body();
@@ -149,14 +149,14 @@ class GroupsOverHttpTest {
     }
 
     @Test
-    void countsWhatMembersRefuse() throws Exception {
-        try (RawClient member = broker.v5();
+    void countsWhatWorkersRefuse() throws Exception {
+        try (RawClient worker = broker.v5();
                 RawClient publisher = broker.v5()) {
-            member.subscribe("$share/g/t", 1);
+            worker.subscribe("$share/g/t", 1);
             publisher.publish("t", "x", 1);
-            int packetId = member.delivery().packetId();
-            member.send(new byte[] {0x40, 3, (byte) (packetId >> 8), (byte) packetId, (byte) 0x80});
-            member.ping();
+            int packetId = worker.delivery().packetId();
+            worker.send(new byte[] {0x40, 3, (byte) (packetId >> 8), (byte) packetId, (byte) 0x80});
+            worker.ping();
 
             JsonNode group = get("/api/v1/group?share=g&filter=t");
 
@@ -169,11 +169,11 @@ class GroupsOverHttpTest {
     @Test
     void showsWhatWaitsBecauseNobodyHasRoom() throws Exception {
         ConnectPacket narrow = ConnectPacket.v5("narrow").with(Property.RECEIVE_MAXIMUM, 1);
-        try (RawClient member = broker.client(narrow);
+        try (RawClient worker = broker.client(narrow);
                 RawClient publisher = broker.v5()) {
-            member.subscribe("$share/g/t", 1);
+            worker.subscribe("$share/g/t", 1);
             publisher.publish("t", "first", 1);
-            Received first = member.delivery();
+            Received first = worker.delivery();
             publisher.publish("t", "second", 1);
             publisher.publish("t", "third", 1);
 
@@ -185,10 +185,10 @@ class GroupsOverHttpTest {
             assertThat(group.path("waiting").path("longest-line").asInt(-1)).isEqualTo(2);
             assertThat(group.path("members").path(0).path("window").asInt(-1)).isEqualTo(1);
             assertThat(group.path("members").path(0).path("window-used").asInt(-1)).isEqualTo(1);
-            member.acknowledge(first);
-            member.acknowledge(member.delivery());
-            member.acknowledge(member.delivery());
-            member.ping();
+            worker.acknowledge(first);
+            worker.acknowledge(worker.delivery());
+            worker.acknowledge(worker.delivery());
+            worker.ping();
             group = get("/api/v1/group?share=g&filter=t");
             assertThat(group.path("waiting").path("messages").asInt(-1)).isZero();
             assertThat(group.path("acknowledged").asInt(-1)).isEqualTo(3);
@@ -196,7 +196,7 @@ class GroupsOverHttpTest {
     }
 
     @Test
-    void showsWhatAMemberThatIsAwayLeftToOthers() throws Exception {
+    void showsWhatAWorkerThatIsAwayLeftToOthers() throws Exception {
         RawClient lost = broker.client(ConnectPacket.v5("lost").lasting(100));
         try (RawClient other = broker.client(ConnectPacket.v5("other"));
                 RawClient publisher = broker.v5()) {
@@ -218,7 +218,7 @@ class GroupsOverHttpTest {
             assertThat(away.path("delivered").asInt(-1)).isEqualTo(1);
             assertThat(away.path("acknowledged").asInt(-1)).isZero();
             assertThat(group.path("members").path(1).path("acknowledged").asInt(-1)).isEqualTo(1);
-            // The shard of the member that is away hears of it behind the delivery.
+            // The shard of the worker that is away hears of it behind the delivery.
             await().until(() -> redispatched() == 1);
         }
     }
@@ -248,8 +248,8 @@ class GroupsOverHttpTest {
     @Test
     void namesOfAnyLengthFindTheirGroupAndTheirRule() throws Exception {
         String filter = "é".repeat(32_000);
-        try (RawClient member = broker.v5()) {
-            member.subscribe("$share/g/" + filter, 1);
+        try (RawClient worker = broker.v5()) {
+            worker.subscribe("$share/g/" + filter, 1);
             String query = "filter=" + URLEncoder.encode(filter, StandardCharsets.UTF_8);
 
             assertThat(get("/api/v1/group?share=g&" + query).path("members").size()).isEqualTo(1);
@@ -301,9 +301,9 @@ class GroupsOverHttpTest {
 
         assertThat(standard.path("strategy").asString("")).isEqualTo("random");
         assertThat(standard.path("rule").asString("")).isEqualTo("default, changed while running");
-        try (RawClient member = broker.v5()) {
-            member.subscribe("$share/a/t", 1);
-            member.subscribe("$share/b/t", 1);
+        try (RawClient worker = broker.v5()) {
+            worker.subscribe("$share/a/t", 1);
+            worker.subscribe("$share/b/t", 1);
             JsonNode a = get("/api/v1/group?share=a&filter=t");
             assertThat(a.path("rule").asString(""))
                     .isEqualTo("set while running (share a, filter *)");

@@ -43,23 +43,23 @@ class BacklogBoundsIT {
     }
 
     private RawClient absent(TestBroker broker, String id) {
-        RawClient member = broker.client(ConnectPacket.v5(id).lasting(600));
-        member.subscribe(filter, 1);
-        member.leave();
-        return member;
+        RawClient worker = broker.client(ConnectPacket.v5(id).lasting(600));
+        worker.subscribe(filter, 1);
+        worker.leave();
+        return worker;
     }
 
     @Test
     @DisplayName("slow: input follows output, and nothing is lost")
-    void slowedPublishersKeepPaceWithTheirConsumers() {
+    void slowedPublishersKeepPaceWithTheirWorkers() {
         try (TestBroker broker = broker("slow", 800, "30s");
-                RawClient member =
+                RawClient worker =
                         broker.client(
                                 ConnectPacket.v5(Fresh.id()).with(Property.RECEIVE_MAXIMUM, 10));
                 HiveMq5 first = HiveMq5.connect(broker);
                 HiveMq5 second = HiveMq5.connect(broker);
                 RawClient other = broker.v5()) {
-            member.subscribe(filter, 1);
+            worker.subscribe(filter, 1);
             List<String> published = Payloads.of("p", 1_500);
             CompletableFuture<?> one = publishing(first, published);
             CompletableFuture<?> two = publishing(second, published);
@@ -72,11 +72,11 @@ class BacklogBoundsIT {
                     .isLessThan(Duration.ofSeconds(10));
             assertThat(one).isNotDone();
 
-            List<String> received = texts(member.receive(3_000));
+            List<String> received = texts(worker.receive(3_000));
             List<String> twice = new ArrayList<>(published);
             twice.addAll(published);
             assertThat(received).containsExactlyInAnyOrderElementsOf(twice);
-            nothingMoreAt(member);
+            nothingMoreAt(worker);
             CompletableFuture.allOf(one, two).join();
             assertThat(broker.dropped(DropReason.BACKLOG_FULL)).isZero();
         }

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Strategies that only balance: who gets the next message when all members keep up. */
+/** Strategies that only balance: who gets the next message when all workers keep up. */
 class BalancingIT {
     private final String topic = Fresh.topic();
     private final String filter = "$share/g/" + topic;
@@ -33,32 +33,32 @@ class BalancingIT {
         return TestBroker.start("sharing.default-strategy=" + strategy, "node.shards=" + shards);
     }
 
-    private List<RawClient> members(TestBroker broker, int count) {
-        List<RawClient> members = new ArrayList<>();
+    private List<RawClient> workers(TestBroker broker, int count) {
+        List<RawClient> workers = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            members.add(broker.v5());
-            members.get(i).subscribe(filter, 1);
+            workers.add(broker.v5());
+            workers.get(i).subscribe(filter, 1);
         }
-        return members;
+        return workers;
     }
 
     @ParameterizedTest(name = "round_robin: each publisher''s messages rotate, {0} shards")
     @ValueSource(ints = {1, 2})
     void eachPublisherHasACursorOfItsOwn(int shards) {
         try (TestBroker broker = broker("round_robin", shards)) {
-            List<RawClient> members = members(broker, 3);
+            List<RawClient> workers = workers(broker, 3);
             List<RawClient> publishers = List.of(broker.v5(), broker.v4());
-            Pool pool = Pool.of(members);
+            Pool pool = Pool.of(workers);
             List<Taken> all = new ArrayList<>();
             for (int i = 0; i < 300; i++) {
                 publishers.get(0).publish(topic, "x" + i, 1);
                 publishers.get(1).publish(topic, "y" + i, 1);
                 all.addAll(pool.take(2));
             }
-            nothingMoreAt(members.toArray(RawClient[]::new));
+            nothingMoreAt(workers.toArray(RawClient[]::new));
             assertThat(Pool.texts(all)).hasSize(600).doesNotHaveDuplicates();
             for (String publisher : List.of("x", "y")) {
-                Map<String, Integer> turns = turns(members, all);
+                Map<String, Integer> turns = turns(workers, all);
                 int first = turns.get(publisher + 0);
                 for (int i = 0; i < 300; i++) {
                     assertThat(turns.get(publisher + i))
@@ -69,9 +69,9 @@ class BalancingIT {
         }
     }
 
-    private static Map<String, Integer> turns(List<RawClient> members, List<Taken> all) {
+    private static Map<String, Integer> turns(List<RawClient> workers, List<Taken> all) {
         Map<String, Integer> turns = new HashMap<>();
-        all.forEach(each -> turns.put(each.text(), members.indexOf(each.member())));
+        all.forEach(each -> turns.put(each.text(), workers.indexOf(each.worker())));
         return turns;
     }
 
@@ -79,11 +79,11 @@ class BalancingIT {
     @ValueSource(ints = {1, 2})
     void publishersDoNotDisturbEachOthersCursors(int shards) {
         try (TestBroker broker = broker("round_robin", shards)) {
-            List<ForeignClient> members = new ArrayList<>();
+            List<ForeignClient> workers = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
-                members.add(HiveMq5.connect(broker));
+                workers.add(HiveMq5.connect(broker));
                 // At QoS 0 no window can make anybody lose a turn.
-                members.get(i).subscribe(filter, 0);
+                workers.get(i).subscribe(filter, 0);
             }
             List<HiveMq5> publishers = new ArrayList<>();
             for (int i = 0; i < 10; i++) {
@@ -93,9 +93,9 @@ class BalancingIT {
                     .parallel()
                     .forEach(
                             i -> publishers.get(i).publishAll(topic, Payloads.of("p" + i, 300), 1));
-            for (ForeignClient member : members) {
+            for (ForeignClient worker : workers) {
                 List<String> got =
-                        member.inbox().await(1_000).stream().map(d -> d.payload()).toList();
+                        worker.inbox().await(1_000).stream().map(d -> d.payload()).toList();
                 assertThat(got).hasSize(1_000);
                 for (int i = 0; i < 10; i++) {
                     String publisher = "p" + i + ":";
@@ -103,26 +103,26 @@ class BalancingIT {
                 }
             }
             publishers.forEach(HiveMq5::close);
-            members.forEach(ForeignClient::close);
+            workers.forEach(ForeignClient::close);
         }
     }
 
     @ParameterizedTest(name = "{0}: every member gets about its share, and nobody everything")
     @CsvSource({"random", "local"})
-    void uniformChoiceGivesEachMemberAboutItsShare(String strategy) {
+    void uniformChoiceGivesEachWorkerAboutItsShare(String strategy) {
         try (TestBroker broker = broker(strategy, 2)) {
-            List<RawClient> members = members(broker, 4);
+            List<RawClient> workers = workers(broker, 4);
             RawClient publisher = broker.v5();
-            Pool pool = Pool.of(members);
+            Pool pool = Pool.of(workers);
             List<Taken> all = new ArrayList<>();
             for (int i = 0; i < 80; i++) {
                 Payloads.publish(publisher, topic, Payloads.of("p" + i, 25), 1);
                 all.addAll(pool.take(25));
             }
             assertThat(Pool.texts(all)).doesNotHaveDuplicates();
-            for (RawClient member : members) {
+            for (RawClient worker : workers) {
                 // Six standard deviations of a fair draw.
-                assertThat(Pool.textsAt(member, all)).hasSizeBetween(380, 620);
+                assertThat(Pool.textsAt(worker, all)).hasSizeBetween(380, 620);
             }
         }
     }
@@ -131,18 +131,18 @@ class BalancingIT {
     @DisplayName("least_inflight: the member with the most free window gets the message")
     void whoHasTheMostRoomGetsTheMessage() {
         try (TestBroker broker = broker("least_inflight", 2)) {
-            List<RawClient> members = members(broker, 3);
+            List<RawClient> workers = workers(broker, 3);
             RawClient publisher = broker.v5();
-            Pool pool = Pool.of(members);
+            Pool pool = Pool.of(workers);
             Payloads.publish(publisher, topic, Payloads.of("even", 30), 1);
             List<Taken> held = pool.hold(30);
-            for (RawClient member : members) {
-                assertThat(Pool.textsAt(member, held)).as("while all have the same").hasSize(10);
+            for (RawClient worker : workers) {
+                assertThat(Pool.textsAt(worker, held)).as("while all have the same").hasSize(10);
             }
             // Only one of them works: it has more room from now on, and gets everything.
-            RawClient quick = members.get(1);
+            RawClient quick = workers.get(1);
             held.stream()
-                    .filter(each -> each.member().equals(quick))
+                    .filter(each -> each.worker().equals(quick))
                     .forEach(each -> quick.send(ack(each)));
             quick.ping();
             for (int i = 0; i < 50; i++) {
@@ -150,7 +150,7 @@ class BalancingIT {
                 assertThat(quick.receive().text()).isEqualTo("quick" + i);
                 quick.ping();
             }
-            nothingMoreAt(members.toArray(RawClient[]::new));
+            nothingMoreAt(workers.toArray(RawClient[]::new));
         }
     }
 
@@ -174,14 +174,14 @@ class BalancingIT {
 
     @ParameterizedTest(name = "{0}: mixed clients get every message once")
     @MethodSource("strategies")
-    void everyStrategyGivesEveryMessageToOneMember(String strategy) {
+    void everyStrategyGivesEveryMessageToOneWorker(String strategy) {
         try (TestBroker broker = broker(strategy, 2);
                 ForeignClient a = Kind.HIVEMQ_5.connect(broker);
                 ForeignClient b = Kind.PAHO_3.connect(broker);
                 ForeignClient c = Kind.PAHO_5.connect(broker);
                 ForeignClient d = Kind.MOSQUITTO_5.connect(broker)) {
-            List<ForeignClient> members = List.of(a, b, c, d);
-            members.forEach(member -> member.subscribe("$share/g/" + topic + "/#", 1));
+            List<ForeignClient> workers = List.of(a, b, c, d);
+            workers.forEach(worker -> worker.subscribe("$share/g/" + topic + "/#", 1));
             List<String> published = new ArrayList<>();
             IntStream.range(0, 6)
                     .parallel()

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 class ChangedRulesTest {
     private static final String STRATEGY = "\"strategy\":\"%s\"";
 
-    private final List<RawClient> members = new ArrayList<>();
+    private final List<RawClient> workers = new ArrayList<>();
     private TestBroker broker;
     private Admin admin;
     private RawClient publisher;
@@ -34,7 +34,7 @@ class ChangedRulesTest {
 
     @AfterEach
     void stop() {
-        members.forEach(RawClient::close);
+        workers.forEach(RawClient::close);
         publisher.close();
         admin.close();
         broker.close();
@@ -98,21 +98,21 @@ class ChangedRulesTest {
 
     private void join(String filter, int count) {
         for (int i = 1; i <= count; i++) {
-            RawClient member = broker.client(ConnectPacket.v5("member-" + i));
-            member.subscribe(filter, 1);
-            members.add(member);
+            RawClient worker = broker.client(ConnectPacket.v5("member-" + i));
+            worker.subscribe(filter, 1);
+            workers.add(worker);
         }
     }
 
-    /** How many of so many messages each member gets; none is lost and none comes twice. */
+    /** How many of so many messages each worker gets; none is lost and none comes twice. */
     private List<Integer> shares(int messages) {
         List<String> published = IntStream.range(0, messages).mapToObj(i -> "m" + i).toList();
         published.forEach(text -> publisher.publish("t", text, 1));
         List<String> received = new ArrayList<>();
         List<Integer> shares = new ArrayList<>();
-        for (RawClient member : members) {
+        for (RawClient worker : workers) {
             List<String> own =
-                    member.deliveriesUntilCanary(publisher).stream().map(Received::text).toList();
+                    worker.deliveriesUntilCanary(publisher).stream().map(Received::text).toList();
             received.addAll(own);
             shares.add(own.size());
         }

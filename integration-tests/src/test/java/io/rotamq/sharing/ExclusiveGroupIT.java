@@ -44,14 +44,14 @@ class ExclusiveGroupIT {
         return client.trySubscribe(SubscribePacket.id(7).filter(filter, 1));
     }
 
-    private void isServed(RawClient member, String name) {
+    private void isServed(RawClient worker, String name) {
         Payloads.publish(publisher, topic, range(name, 1, 5), 1);
-        assertThat(texts(member.receive(5))).isEqualTo(range(name, 1, 5));
+        assertThat(texts(worker.receive(5))).isEqualTo(range(name, 1, 5));
     }
 
     @Test
     @DisplayName("a second member gets 0x97 (3.1.1: 0x80), the first is undisturbed")
-    void aSecondMemberIsRefusedAndTheFirstUndisturbed() {
+    void aSecondWorkerIsRefusedAndTheFirstUndisturbed() {
         RawClient first = broker.v5();
         first.subscribe(filter, 1);
         isServed(first, "alone");
@@ -89,13 +89,13 @@ class ExclusiveGroupIT {
 
     @Test
     @DisplayName("what the member held waits for it, and ends with its session")
-    void whatTheMemberHeldWaitsForItAndEndsWithItsSession() {
+    void whatTheWorkerHeldWaitsForItAndEndsWithItsSession() {
         String id = Fresh.id();
-        RawClient member = broker.client(ConnectPacket.v5(id).lasting(600));
-        member.subscribe(filter, 1);
+        RawClient worker = broker.client(ConnectPacket.v5(id).lasting(600));
+        worker.subscribe(filter, 1);
         Payloads.publish(publisher, topic, range("p", 1, 5), 1);
-        hold(member, 5);
-        member.reset();
+        hold(worker, 5);
+        worker.reset();
         Payloads.publish(publisher, topic, range("p", 6, 8), 1);
         RawClient back = broker.client(ConnectPacket.v5(id).lasting(600));
         assertThat(texts(hold(back, 8))).isEqualTo(range("p", 1, 8));
@@ -162,7 +162,7 @@ class ExclusiveGroupIT {
 
     @Test
     @DisplayName("max-members: who is too many is refused like a second one of an exclusive group")
-    void aBoundOfMembersRefusesWhoIsTooMany() {
+    void aBoundOfWorkersRefusesWhoIsTooMany() {
         try (TestBroker bounded = TestBroker.start("sharing.max-members=2")) {
             RawClient a = bounded.v5();
             a.subscribe(filter, 1);

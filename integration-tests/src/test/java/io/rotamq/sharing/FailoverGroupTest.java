@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Failover: one member at a time, the others stand by. */
+/** Failover: one worker at a time, the others stand by. */
 class FailoverGroupTest {
     @AutoClose
     private static final TestBroker broker = TestBroker.start("sharing.default-strategy=failover");
@@ -39,31 +39,31 @@ class FailoverGroupTest {
         publisher = broker.v5();
     }
 
-    private RawClient member(ConnectPacket connect) {
-        RawClient member = broker.client(connect);
-        member.subscribe(filter, 1);
-        return member;
+    private RawClient worker(ConnectPacket connect) {
+        RawClient worker = broker.client(connect);
+        worker.subscribe(filter, 1);
+        return worker;
     }
 
-    private RawClient member() {
-        return member(ConnectPacket.v5(Fresh.id()));
+    private RawClient worker() {
+        return worker(ConnectPacket.v5(Fresh.id()));
     }
 
     private void publish(int first, int last) {
         Payloads.publish(publisher, topic, range("p", first, last), 1);
     }
 
-    private static void gets(RawClient member, int first, int last) {
-        assertThat(texts(member.receive(last - first + 1))).isEqualTo(range("p", first, last));
+    private static void gets(RawClient worker, int first, int last) {
+        assertThat(texts(worker.receive(last - first + 1))).isEqualTo(range("p", first, last));
     }
 
     @Test
     @DisplayName("one active at a time, the next on loss, in order; who returns stands by")
     void theNextEldestTakesOverInOrderAndWhoReturnsStandsBy() {
         String idA = Fresh.id();
-        RawClient a = member(ConnectPacket.v5(idA).lasting(600));
-        RawClient b = member();
-        RawClient c = member();
+        RawClient a = worker(ConnectPacket.v5(idA).lasting(600));
+        RawClient b = worker();
+        RawClient c = worker();
         publish(1, 10);
         gets(a, 1, 10);
         nothingMoreAt(b, c);
@@ -90,9 +90,9 @@ class FailoverGroupTest {
 
     @Test
     @DisplayName("the stream waits for a slow active member and keeps its order")
-    void standbysGetNothingWhileTheActiveMemberIsFull() {
-        RawClient active = member(ConnectPacket.v5(Fresh.id()).with(Property.RECEIVE_MAXIMUM, 2));
-        RawClient standby = member();
+    void standbysGetNothingWhileTheActiveWorkerIsFull() {
+        RawClient active = worker(ConnectPacket.v5(Fresh.id()).with(Property.RECEIVE_MAXIMUM, 2));
+        RawClient standby = worker();
         publish(1, 20);
         List<Received> held = hold(active, 2);
         nothingMoreAt(active, standby);
@@ -108,16 +108,16 @@ class FailoverGroupTest {
     @Tag("C140")
     @ValueSource(strings = {"abc", "acb", "bac", "bca", "cab", "cba"})
     void whateverTheOrderOfDeathsTheEldestAliveIsActiveAlone(String deaths) {
-        List<RawClient> members = new ArrayList<>(List.of(member(), member(), member()));
-        List<RawClient> eldestFirst = new ArrayList<>(members);
+        List<RawClient> workers = new ArrayList<>(List.of(worker(), worker(), worker()));
+        List<RawClient> eldestFirst = new ArrayList<>(workers);
         int next = 1;
-        RawClient active = members.getFirst();
+        RawClient active = workers.getFirst();
         for (int i = 0; i < deaths.length(); i++) {
             publish(next, next + 9);
             gets(active, next, next + 9);
             nothingMoreAt(others(eldestFirst, active));
             next += 10;
-            RawClient victim = members.get(deaths.charAt(i) - 'a');
+            RawClient victim = workers.get(deaths.charAt(i) - 'a');
             eldestFirst.remove(victim);
             victim.reset();
             if (victim == active && !eldestFirst.isEmpty()) {
@@ -126,16 +126,16 @@ class FailoverGroupTest {
         }
     }
 
-    private static RawClient[] others(List<RawClient> members, RawClient but) {
-        return members.stream().filter(m -> m != but).toArray(RawClient[]::new);
+    private static RawClient[] others(List<RawClient> workers, RawClient but) {
+        return workers.stream().filter(m -> m != but).toArray(RawClient[]::new);
     }
 
     @Test
     @Tag("C139")
     @DisplayName("A younger client with a smaller name does not become active")
     void whoComesLaterStandsByWhateverItsName() {
-        RawClient b = member(ConnectPacket.v5("b" + Fresh.id()));
-        RawClient a = member(ConnectPacket.v5("a" + Fresh.id()));
+        RawClient b = worker(ConnectPacket.v5("b" + Fresh.id()));
+        RawClient a = worker(ConnectPacket.v5("a" + Fresh.id()));
         publish(1, 20);
         gets(b, 1, 20);
         nothingMoreAt(a);
@@ -143,7 +143,7 @@ class FailoverGroupTest {
 
     @Test
     @Tag("C141")
-    void theFirstMessageGoesToTheActiveMemberAlone() {
+    void theFirstMessageGoesToTheActiveWorkerAlone() {
         for (int round = 0; round < 200; round++) {
             String fresh = topic + "/" + round;
             try (RawClient one = broker.v5();
@@ -161,26 +161,26 @@ class FailoverGroupTest {
     @Tag("C143")
     void whenAllLeaveAtOnceAndReturnOneIsActive() {
         List<String> ids = new ArrayList<>(List.of(Fresh.id(), Fresh.id(), Fresh.id()));
-        List<RawClient> members = new ArrayList<>();
-        ids.forEach(id -> members.add(member(ConnectPacket.v5(id).lasting(600))));
+        List<RawClient> workers = new ArrayList<>();
+        ids.forEach(id -> workers.add(worker(ConnectPacket.v5(id).lasting(600))));
         Random random = new Random(1);
         for (int round = 0; round < (Boolean.getBoolean("rotamq.full") ? 60 : 8); round++) {
             publish(1, 3);
-            members.forEach(RawClient::reset);
+            workers.forEach(RawClient::reset);
             publish(4, 6);
             Collections.shuffle(ids, random);
-            members.clear();
-            ids.forEach(id -> members.add(broker.client(ConnectPacket.v5(id).lasting(600))));
+            workers.clear();
+            ids.forEach(id -> workers.add(broker.client(ConnectPacket.v5(id).lasting(600))));
             // Each once. Whoever resumes is sent again what nobody took meanwhile, which may pass
             // what was taken and comes back.
-            Pool pool = Pool.of(members);
+            Pool pool = Pool.of(workers);
             assertThat(Pool.texts(pool.take(6)))
                     .containsExactlyInAnyOrderElementsOf(range("p", 1, 6));
             publish(7, 12);
             List<Pool.Taken> later = pool.take(6);
             assertThat(Pool.texts(later)).isEqualTo(range("p", 7, 12));
             assertThat(Pool.takersOf(later)).hasSize(1);
-            nothingMoreAt(members.getFirst());
+            nothingMoreAt(workers.getFirst());
         }
     }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every group gets every message exactly once, and members that stand still harm nobody. */
+/** Every group gets every message exactly once, and workers that stand still harm nobody. */
 class GroupDeliveryIT extends BrokerFixture {
 
     @ParameterizedTest
@@ -49,7 +49,7 @@ class GroupDeliveryIT extends BrokerFixture {
 
     @Test
     @Tag("C10")
-    void aMemberWithAFullWindowDoesNotSlowItsGroup() {
+    void aWorkerWithAFullWindowDoesNotSlowItsGroup() {
         RawClient stuck = member(ConnectPacket.v5(Fresh.id()).with(Property.RECEIVE_MAXIMUM, 1), 1);
         try (ForeignClient b = HiveMq5.connect(broker);
                 ForeignClient c = HiveMq5.connect(broker)) {
@@ -72,7 +72,7 @@ class GroupDeliveryIT extends BrokerFixture {
     void aSubscriberThatDoesNotReadCostsOnlyItself(int qos) {
         RawClient deaf = broker.v5();
         deaf.subscribe(topic, qos);
-        RawClient deafMember = member(qos);
+        RawClient deafWorker = member(qos);
         List<ForeignClient> others = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             others.add(Kind.HIVEMQ_5.connect(broker));
@@ -91,6 +91,6 @@ class GroupDeliveryIT extends BrokerFixture {
         }
         others.forEach(ForeignClient::close);
         deaf.close();
-        deafMember.close();
+        deafWorker.close();
     }
 }

@@ -52,7 +52,7 @@ class GroupMembershipIT {
                 ForeignClient e = Kind.HIVEMQ_5.connect(broker);
                 ForeignClient p = Kind.PAHO_3.connect(broker);
                 RawClient publisher = broker.v5()) {
-            List.of(a, b, c).forEach(member -> member.subscribe("$share/g/" + root + "/#", 1));
+            List.of(a, b, c).forEach(worker -> worker.subscribe("$share/g/" + root + "/#", 1));
             d.subscribe("$share/h/" + root + "/#", 1);
             e.subscribe("$share/g/" + root + "/x", 1);
             p.subscribe(root + "/#", 1);
@@ -128,22 +128,22 @@ class GroupMembershipIT {
     @DisplayName("one cursor per group, however many publishers there are")
     void oneCursorPerGroupHoweverManyPublishersThereAre() {
         String topic = Fresh.topic();
-        List<ForeignClient> members = new ArrayList<>();
+        List<ForeignClient> workers = new ArrayList<>();
         try {
             for (int i = 0; i < 4; i++) {
-                members.add(HiveMq5.connect(broker));
-                members.get(i).subscribe("$share/g/" + topic, 0);
+                workers.add(HiveMq5.connect(broker));
+                workers.get(i).subscribe("$share/g/" + topic, 0);
             }
             for (int i = 0; i < 1_000; i++) {
                 try (RawClient publisher = broker.v4()) {
                     publisher.publish(topic, "p" + i, 1);
                 }
             }
-            for (ForeignClient member : members) {
-                assertThat(member.inbox().await(250)).hasSize(250);
+            for (ForeignClient worker : workers) {
+                assertThat(worker.inbox().await(250)).hasSize(250);
             }
         } finally {
-            members.forEach(ForeignClient::close);
+            workers.forEach(ForeignClient::close);
         }
     }
 
@@ -164,8 +164,8 @@ class GroupMembershipIT {
             }
             publishers.parallelStream()
                     .forEach(each -> each.publishAll(topic, Payloads.of("p", 300), 1));
-            for (ForeignClient member : clients) {
-                assertThat(member.inbox().await(1_000)).hasSize(1_000);
+            for (ForeignClient worker : clients) {
+                assertThat(worker.inbox().await(1_000)).hasSize(1_000);
             }
             publishers.forEach(HiveMq5::close);
         } finally {

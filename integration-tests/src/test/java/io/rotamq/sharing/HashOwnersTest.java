@@ -48,16 +48,16 @@ class HashOwnersTest {
         return TestBroker.start("sharing.default-strategy=" + strategy);
     }
 
-    private static RawClient member(TestBroker broker, int number) {
-        RawClient member = broker.client(ConnectPacket.v5("member-" + number));
-        member.subscribe(FILTER, 1);
-        return member;
+    private static RawClient worker(TestBroker broker, int number) {
+        RawClient worker = broker.client(ConnectPacket.v5("member-" + number));
+        worker.subscribe(FILTER, 1);
+        return worker;
     }
 
-    /** Publishes each key twice; both messages must reach the same member. */
+    /** Publishes each key twice; both messages must reach the same worker. */
     private static Map<Integer, RawClient> owners(
-            TestBroker broker, Hashed hashed, RawClient publisher, List<RawClient> members) {
-        Pool pool = Pool.of(members);
+            TestBroker broker, Hashed hashed, RawClient publisher, List<RawClient> workers) {
+        Pool pool = Pool.of(workers);
         Map<Integer, RawClient> owners = new HashMap<>();
         for (int round = 0; round < 2; round++) {
             for (int batch = 0; batch < KEYS; batch += 50) {
@@ -65,16 +65,16 @@ class HashOwnersTest {
                     hashed.publish(broker, publisher, key, String.valueOf(key));
                 }
                 for (Taken each : pool.take(50)) {
-                    RawClient before = owners.put(Integer.valueOf(each.text()), each.member());
-                    assertThat(before).isIn(null, each.member());
+                    RawClient before = owners.put(Integer.valueOf(each.text()), each.worker());
+                    assertThat(before).isIn(null, each.worker());
                 }
             }
         }
         return owners;
     }
 
-    private static long owned(Map<Integer, RawClient> owners, RawClient member) {
-        return owners.values().stream().filter(member::equals).count();
+    private static long owned(Map<Integer, RawClient> owners, RawClient worker) {
+        return owners.values().stream().filter(worker::equals).count();
     }
 
     private static List<Integer> moved(
@@ -88,30 +88,30 @@ class HashOwnersTest {
     void aJoinOrLeaveMovesOnlyTheKeysItMust(Hashed hashed) {
         try (TestBroker broker = broker(hashed.strategy())) {
             RawClient publisher = broker.v5();
-            List<RawClient> members = new ArrayList<>();
+            List<RawClient> workers = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
-                members.add(member(broker, i));
+                workers.add(worker(broker, i));
             }
-            Map<Integer, RawClient> four = owners(broker, hashed, publisher, members);
-            for (RawClient member : members) {
-                assertThat(owned(four, member)).isBetween(200L, 300L);
+            Map<Integer, RawClient> four = owners(broker, hashed, publisher, workers);
+            for (RawClient worker : workers) {
+                assertThat(owned(four, worker)).isBetween(200L, 300L);
             }
 
-            RawClient joined = member(broker, 4);
-            members.add(joined);
-            Map<Integer, RawClient> five = owners(broker, hashed, publisher, members);
+            RawClient joined = worker(broker, 4);
+            workers.add(joined);
+            Map<Integer, RawClient> five = owners(broker, hashed, publisher, workers);
             List<Integer> toJoined = moved(four, five);
             assertThat(toJoined).hasSizeBetween(150, 250).allMatch(k -> five.get(k) == joined);
 
-            RawClient left = members.remove(1);
+            RawClient left = workers.remove(1);
             left.unsubscribe(FILTER);
-            Map<Integer, RawClient> again = owners(broker, hashed, publisher, members);
+            Map<Integer, RawClient> again = owners(broker, hashed, publisher, workers);
             List<Integer> fromLeft = moved(five, again);
             assertThat(fromLeft)
                     .hasSize((int) owned(five, left))
                     .allMatch(k -> five.get(k) == left);
-            for (RawClient member : members) {
-                assertThat(owned(again, member)).isBetween(200L, 300L);
+            for (RawClient worker : workers) {
+                assertThat(owned(again, worker)).isBetween(200L, 300L);
             }
         }
     }
@@ -121,9 +121,9 @@ class HashOwnersTest {
     void keysAreStableAndInOrderWhileTheirOwnerLivesWhateverElseHappens() {
         try (TestBroker broker = broker("hash_topic")) {
             RawClient publisher = broker.v5();
-            List<RawClient> members = new ArrayList<>();
+            List<RawClient> workers = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
-                members.add(member(broker, i));
+                workers.add(worker(broker, i));
             }
             Map<String, RawClient> owners = new HashMap<>();
             Map<String, Integer> last = new HashMap<>();
@@ -131,26 +131,26 @@ class HashOwnersTest {
             int affected = 0;
             for (int number = 0; number < 200; number++) {
                 if (number == 70) {
-                    RawClient killed = members.remove(0);
+                    RawClient killed = workers.remove(0);
                     affected += (int) owners.values().stream().filter(killed::equals).count();
                     killed.reset();
                 } else if (number == 140) {
-                    members.add(member(broker, 4));
+                    workers.add(worker(broker, 4));
                 }
                 for (int key = 0; key < 50; key++) {
                     publisher.publish("keys/" + key, key + " " + number, 1);
                 }
-                for (Taken each : Pool.of(members).take(50)) {
+                for (Taken each : Pool.of(workers).take(50)) {
                     int space = each.text().indexOf(' ');
                     String key = each.text().substring(0, space);
                     int got = Integer.parseInt(each.text().substring(space + 1));
                     assertThat(got).isEqualTo(last.merge(key, 1, Integer::sum) - 1);
-                    RawClient before = owners.put(key, each.member());
-                    if (before != null && before != each.member()) {
+                    RawClient before = owners.put(key, each.worker());
+                    if (before != null && before != each.worker()) {
                         moved++;
                         assertThat(number).as("when %s moves", key).isIn(70, 140);
                         affected += number == 140 ? 1 : 0;
-                        assertThat(number == 70 || each.member() == members.getLast()).isTrue();
+                        assertThat(number == 70 || each.worker() == workers.getLast()).isTrue();
                     }
                 }
             }

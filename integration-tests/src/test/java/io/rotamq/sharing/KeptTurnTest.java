@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Groups whose members keep their turn while they are away. */
+/** Groups whose workers keep their turn while they are away. */
 class KeptTurnTest {
     @AutoClose
     private static final TestBroker broker = TestBroker.start("sharing.offline-members=keep");
@@ -57,7 +57,7 @@ class KeptTurnTest {
         Payloads.publish(publisher, topic, range("inflight two", 1, 5), 2);
         hold(a, 10);
         a.reset();
-        // Until then it only looks full, and new jobs wait in the backlog for any member.
+        // Until then it only looks full, and new jobs wait in the backlog for any worker.
         broker.awaitOffline(idA);
         List<String> queued = range("queued one", 1, 5);
         Payloads.publish(publisher, topic, queued, 1);
@@ -113,7 +113,7 @@ class KeptTurnTest {
     @Test
     @DisplayName(
             "keep: the share of an absent member waits for it alone; when full, the oldest stay")
-    void theShareOfAnAbsentMemberWaitsForItAndTheOldestStay() {
+    void theShareOfAnAbsentWorkerWaitsForItAndTheOldestStay() {
         try (TestBroker small =
                 TestBroker.start(
                         "sharing.offline-members=keep", "session.max-queued-messages=10")) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Order per key, whatever becomes of the members. */
+/** Order per key, whatever becomes of the workers. */
 class KeyOrderTest {
     private static final int KEYS = 50;
 
@@ -116,7 +116,7 @@ class KeyOrderTest {
     @ParameterizedTest(name = "members join, leave, break, are killed, {0} shards, {1} publishers")
     @Tag("C133")
     @CsvSource({"1, 1", "2, 1", "2, 5"})
-    void keysStayInOrderWhileMembersComeAndGo(int shards, int publishers) {
+    void keysStayInOrderWhileWorkersComeAndGo(int shards, int publishers) {
         try (TestBroker broker = broker(shards)) {
             List<KeyWorker> workers = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
@@ -142,7 +142,7 @@ class KeyOrderTest {
 
     @ParameterizedTest(name = "keep: members join, leave, break and return, {0} shards")
     @ValueSource(ints = {1, 2})
-    void keysStayInOrderWhileMembersThatKeepTheirTurnComeAndGo(int shards) {
+    void keysStayInOrderWhileWorkersThatKeepTheirTurnComeAndGo(int shards) {
         try (TestBroker broker = broker(shards, "sharing.offline-members=keep")) {
             List<KeyWorker> workers = new ArrayList<>();
             for (int i = 0; i < 4; i++) {

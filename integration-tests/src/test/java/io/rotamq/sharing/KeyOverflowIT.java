@@ -35,17 +35,17 @@ class KeyOverflowIT {
                 "sharing.backlog.high-water=5");
     }
 
-    private RawClient member(TestBroker broker) {
-        RawClient member = broker.v5();
-        member.subscribe("$share/g/" + root + "/#", 1);
-        return member;
+    private RawClient worker(TestBroker broker) {
+        RawClient worker = broker.v5();
+        worker.subscribe("$share/g/" + root + "/#", 1);
+        return worker;
     }
 
     /** Takes from both keys until so many of the hot one came. */
-    private List<String> takeHot(RawClient member, int count) {
+    private List<String> takeHot(RawClient worker, int count) {
         List<String> got = new ArrayList<>();
         while (got.size() < count) {
-            Received next = member.receive();
+            Received next = worker.receive();
             if (next.topic().equals(hot)) {
                 got.add(next.text());
             }
@@ -58,7 +58,7 @@ class KeyOverflowIT {
     void aFullKeyQueueRefusesItsOwnKeyAlone() {
         try (TestBroker broker = broker("reject_new");
                 RawClient publisher = broker.v5()) {
-            RawClient member = member(broker);
+            RawClient worker = worker(broker);
             // What is under way to the key queue when it is full is still taken.
             int taken = 11;
             Payloads.publish(publisher, hot, range("p", 1, taken), 1);
@@ -66,16 +66,16 @@ class KeyOverflowIT {
                 taken++;
                 assertThat(taken).isLessThan(2_000);
             }
-            Received held = member.delivery();
+            Received held = worker.delivery();
             assertThat(publisher.publish(hot, "refused", 1).code()).isEqualTo(0x97);
             assertThat(publisher.publish(hot, "refused", 2).code()).isEqualTo(0x97);
             assertThat(publisher.publish(other, "o", 1).code()).isZero();
-            assertThat(member.receive().text()).isEqualTo("o");
-            member.acknowledge(held);
-            assertThat(texts(member.receive(taken - 1))).isEqualTo(range("p", 2, taken));
+            assertThat(worker.receive().text()).isEqualTo("o");
+            worker.acknowledge(held);
+            assertThat(texts(worker.receive(taken - 1))).isEqualTo(range("p", 2, taken));
             assertThat(publisher.publish(hot, "taken", 1).code()).isZero();
-            assertThat(member.receive().text()).isEqualTo("taken");
-            nothingMoreAt(member);
+            assertThat(worker.receive().text()).isEqualTo("taken");
+            nothingMoreAt(worker);
         }
     }
 
@@ -84,16 +84,16 @@ class KeyOverflowIT {
     void theOldestOfAFullKeyQueueMakesRoom() {
         try (TestBroker broker = broker("drop_oldest");
                 RawClient publisher = broker.v5()) {
-            RawClient member = member(broker);
+            RawClient worker = worker(broker);
             Payloads.publish(publisher, hot, range("p", 1, 31), 1);
-            Received held = member.delivery();
+            Received held = worker.delivery();
             assertThat(held.text()).isEqualTo("p:1");
             broker.awaitDropped(DropReason.LANE_FULL, 20);
             Payloads.publish(publisher, other, range("o", 1, 5), 1);
-            assertThat(texts(member.receive(5))).isEqualTo(range("o", 1, 5));
-            member.acknowledge(held);
-            assertThat(texts(member.receive(10))).isEqualTo(range("p", 22, 31));
-            nothingMoreAt(member);
+            assertThat(texts(worker.receive(5))).isEqualTo(range("o", 1, 5));
+            worker.acknowledge(held);
+            assertThat(texts(worker.receive(10))).isEqualTo(range("p", 22, 31));
+            nothingMoreAt(worker);
         }
     }
 
@@ -108,16 +108,16 @@ class KeyOverflowIT {
                                 "sharing.backlog.high-water=50");
                 HiveMq5 busy = HiveMq5.connect(broker);
                 RawClient calm = broker.v5()) {
-            RawClient member = member(broker);
+            RawClient worker = worker(broker);
             List<String> published = Payloads.of("p", 1_000);
             CompletableFuture<Void> publishing =
                     CompletableFuture.runAsync(() -> busy.publishAll(hot, published, 1));
             await().until(() -> broker.counted(Counter.ACKS_WITHHELD) > 0);
             calm.publish("else/" + root, "quick", 1);
             assertThat(publishing).isNotDone();
-            assertThat(takeHot(member, 1_000)).isEqualTo(published);
+            assertThat(takeHot(worker, 1_000)).isEqualTo(published);
             publishing.join();
-            nothingMoreAt(member);
+            nothingMoreAt(worker);
             assertThat(broker.dropped(DropReason.LANE_FULL)).isZero();
         }
     }
@@ -126,13 +126,13 @@ class KeyOverflowIT {
     @DisplayName("slow: the windows of many publishers may hold more than one key's limit")
     void manyPublishersOfOneKeyLoseNothing() {
         try (TestBroker broker = broker("auto")) {
-            RawClient member = member(broker);
+            RawClient worker = worker(broker);
             List<String> published = Payloads.of("p", 40);
             for (String payload : published) {
                 broker.v5().send(PublishPacket.of(hot, payload).qos(1, 1).encode(5));
             }
             await().until(() -> broker.counted(Counter.PUBLISHES_RECEIVED) == published.size());
-            assertThat(takeHot(member, published.size()))
+            assertThat(takeHot(worker, published.size()))
                     .containsExactlyInAnyOrderElementsOf(published);
             assertThat(broker.dropped(DropReason.LANE_FULL)).isZero();
         }

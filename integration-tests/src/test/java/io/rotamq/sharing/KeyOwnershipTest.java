@@ -52,18 +52,18 @@ class KeyOwnershipTest {
         publisher = broker.v5();
     }
 
-    private RawClient member(ConnectPacket connect) {
-        RawClient member = broker.client(connect);
-        member.subscribe(filter, 1);
-        return member;
+    private RawClient worker(ConnectPacket connect) {
+        RawClient worker = broker.client(connect);
+        worker.subscribe(filter, 1);
+        return worker;
     }
 
-    private RawClient member() {
-        return member(ConnectPacket.v5(Fresh.id()));
+    private RawClient worker() {
+        return worker(ConnectPacket.v5(Fresh.id()));
     }
 
-    private RawClient member(int receiveMaximum) {
-        return member(ConnectPacket.v5(Fresh.id()).with(Property.RECEIVE_MAXIMUM, receiveMaximum));
+    private RawClient worker(int receiveMaximum) {
+        return worker(ConnectPacket.v5(Fresh.id()).with(Property.RECEIVE_MAXIMUM, receiveMaximum));
     }
 
     private void publish(String key, List<String> payloads) {
@@ -90,8 +90,8 @@ class KeyOwnershipTest {
 
     @Test
     @Tag("C129")
-    void onlyTheKeyThatIsHeldWaitsWhenMembersJoin() {
-        RawClient a = member();
+    void onlyTheKeyThatIsHeldWaitsWhenWorkersJoin() {
+        RawClient a = worker();
         publish("k7", List.of(KeyLedger.payload("k7", 1)));
         Received held = a.delivery();
         ledger.received("a", held);
@@ -120,16 +120,16 @@ class KeyOwnershipTest {
 
     @Test
     @Tag("C130")
-    void theNextMemberStartsWithTheOldest() {
+    void theNextWorkerStartsWithTheOldest() {
         Random random = new Random(3);
         for (int round = 0; round < 100; round++) {
             String key = "key" + round;
-            RawClient first = member();
+            RawClient first = worker();
             publish(key, range("m", 0, 9));
             int finished = random.nextInt(5);
             first.receive(finished);
             first.delivery();
-            RawClient second = member();
+            RawClient second = worker();
             switch (round % 3) {
                 case 0 -> first.reset();
                 case 1 -> first.send(AckPacket.disconnect());
@@ -144,10 +144,10 @@ class KeyOwnershipTest {
     @ParameterizedTest
     @Tag("C131")
     @ValueSource(ints = {1, 2, 500})
-    void aMemberThatJoinsWithAnyWindowKeepsTheOrderOfEachKey(int receiveMaximum) {
+    void aWorkerThatJoinsWithAnyWindowKeepsTheOrderOfEachKey(int receiveMaximum) {
         List<String> keys = keys(10);
         // C1 does not read yet.
-        RawClient idle = member(500);
+        RawClient idle = worker(500);
         publish(keys, 1, 50);
         KeyWorker c2 =
                 KeyWorker.start(
@@ -176,12 +176,12 @@ class KeyOwnershipTest {
     @Test
     @Tag("C132")
     void whatWaitsForAKeyGoesToNobodyUntilTheKeyIsFreeHoweverManyJoin() {
-        RawClient c0 = member();
+        RawClient c0 = worker();
         publish("k", range("m", 0, 1));
         Received zero = c0.delivery();
-        RawClient c1 = member();
+        RawClient c1 = worker();
         publish("k", range("m", 2, 2));
-        RawClient c2 = member();
+        RawClient c2 = worker();
         publish("k", range("m", 3, 3));
         nothingMoreAt(c0, c1, c2);
         c0.acknowledge(zero);
@@ -193,9 +193,9 @@ class KeyOwnershipTest {
     @Test
     @Tag("C132")
     void whatExpiresInAKeyQueueDoesNotStopIt() {
-        RawClient member = member();
+        RawClient worker = worker();
         publish("k", range("m", 0, 0));
-        Received zero = member.delivery();
+        Received zero = worker.delivery();
         long expired = broker.dropped(DropReason.EXPIRED);
         for (int i = 1; i <= 3; i++) {
             publisher.publish(
@@ -205,17 +205,17 @@ class KeyOwnershipTest {
         }
         publish("k", range("m", 1, 2));
         Await.elapsed(Duration.ofMillis(1_500));
-        member.acknowledge(zero);
-        assertThat(texts(member.receive(2))).isEqualTo(range("m", 1, 2));
-        nothingMoreAt(member);
+        worker.acknowledge(zero);
+        assertThat(texts(worker.receive(2))).isEqualTo(range("m", 1, 2));
+        nothingMoreAt(worker);
         broker.awaitDropped(DropReason.EXPIRED, expired + 3);
     }
 
     @Test
     @Tag("C135")
-    void aMemberThatStandsStillStopsItsOwnKeysAlone() {
-        RawClient still = member(20);
-        RawClient busy = member(100);
+    void aWorkerThatStandsStillStopsItsOwnKeysAlone() {
+        RawClient still = worker(20);
+        RawClient busy = worker(100);
         List<String> keys = keys(200);
         List<String> got = new ArrayList<>();
         for (String key : keys) {
@@ -246,26 +246,26 @@ class KeyOwnershipTest {
 
     @Test
     @Tag("C136")
-    void sharesStayEvenWhateverTheOrderInWhichMembersComeAndGo() {
-        List<RawClient> members = new ArrayList<>();
+    void sharesStayEvenWhateverTheOrderInWhichWorkersComeAndGo() {
+        List<RawClient> workers = new ArrayList<>();
         Random random = new Random(7);
         for (int i = 0; i < 2; i++) {
-            members.add(member(ConnectPacket.v5("even-" + root + "-" + i)));
+            workers.add(worker(ConnectPacket.v5("even-" + root + "-" + i)));
         }
-        mustBeEven(members);
+        mustBeEven(workers);
         for (int i = 2; i < 10; i++) {
-            members.add(member(ConnectPacket.v5("even-" + root + "-" + i)));
+            workers.add(worker(ConnectPacket.v5("even-" + root + "-" + i)));
         }
-        mustBeEven(members);
-        while (members.size() > 3) {
-            members.remove(random.nextInt(members.size())).leave();
+        mustBeEven(workers);
+        while (workers.size() > 3) {
+            workers.remove(random.nextInt(workers.size())).leave();
         }
-        mustBeEven(members);
+        mustBeEven(workers);
     }
 
-    private void mustBeEven(List<RawClient> members) {
+    private void mustBeEven(List<RawClient> workers) {
         int count = 3_000;
-        Pool pool = Pool.of(members);
+        Pool pool = Pool.of(workers);
         List<Taken> all = new ArrayList<>();
         for (int batch = 0; batch < count; batch += 50) {
             for (int i = batch; i < batch + 50; i++) {
@@ -274,9 +274,9 @@ class KeyOwnershipTest {
             all.addAll(pool.take(50));
         }
         Map<RawClient, Long> shares =
-                all.stream().collect(Collectors.groupingBy(Taken::member, Collectors.counting()));
-        double mean = count / (double) members.size();
-        assertThat(shares).hasSize(members.size());
+                all.stream().collect(Collectors.groupingBy(Taken::worker, Collectors.counting()));
+        double mean = count / (double) workers.size();
+        assertThat(shares).hasSize(workers.size());
         assertThat(shares.values()).allMatch(share -> Math.abs(share - mean) <= 0.3 * mean);
     }
 
@@ -284,8 +284,8 @@ class KeyOwnershipTest {
     @Tag("C138")
     void aSecondConnectionOfOneNameTakesOverTheKeysOfTheFirst() {
         String id = Fresh.id();
-        RawClient first = member(ConnectPacket.v5(id).lasting(600));
-        RawClient bystander = member();
+        RawClient first = worker(ConnectPacket.v5(id).lasting(600));
+        RawClient bystander = worker();
         List<String> keys = keys(60);
         publish(keys, 1, 1);
         List<Taken> held = Pool.of(first, bystander).hold(60);
@@ -308,8 +308,8 @@ class KeyOwnershipTest {
     @Test
     @Tag("C145")
     void aRefusedMessageIsDiscardedAndTheNextOfItsKeyFollows() {
-        RawClient a = member();
-        RawClient b = member();
+        RawClient a = worker();
+        RawClient b = worker();
         List<String> keys = keys(5);
         publish(keys, 1, 10);
         Pool pool = Pool.of(a, b);
@@ -323,7 +323,7 @@ class KeyOwnershipTest {
             assertThat(number).isEqualTo(last.getOrDefault(key, 0) + 1);
             last.put(key, number);
             int code = i % 10 == 0 ? 0x87 : 0;
-            next.member().send(AckPacket.puback(next.delivery().packetId()).code(code));
+            next.worker().send(AckPacket.puback(next.delivery().packetId()).code(code));
         }
         nothingMoreAt(a, b);
         broker.awaitDropped(DropReason.NEGATIVE_ACK, refused + 5);
@@ -364,16 +364,16 @@ class KeyOwnershipTest {
 
     @Test
     void aHotKeyDelaysNoOther() {
-        RawClient member = member(50);
+        RawClient worker = worker(50);
         publish("hot", Payloads.of("hot", 300));
-        Received hot = member.delivery();
+        Received hot = worker.delivery();
         for (int round = 0; round < 20; round++) {
             for (String key : keys(30)) {
                 publish(key, List.of(key));
             }
-            assertThat(texts(member.receive(30))).isEqualTo(keys(30));
+            assertThat(texts(worker.receive(30))).isEqualTo(keys(30));
         }
-        member.acknowledge(hot);
-        assertThat(texts(member.receive(299))).isEqualTo(range("hot", 2, 300));
+        worker.acknowledge(hot);
+        assertThat(texts(worker.receive(299))).isEqualTo(range("hot", 2, 300));
     }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** key_shared: which keys there are, who takes which, and who may be a member. */
+/** key_shared: which keys there are, who takes which, and who may be a worker. */
 class KeySelectionTest {
     private static final String NAME = "device";
 
@@ -41,18 +41,18 @@ class KeySelectionTest {
         publisher = broker.v5();
     }
 
-    private RawClient member(String... keyFilters) {
-        RawClient member = broker.v5();
-        subscribe(member, keyFilters);
-        return member;
+    private RawClient worker(String... keyFilters) {
+        RawClient worker = broker.v5();
+        subscribe(worker, keyFilters);
+        return worker;
     }
 
-    private void subscribe(RawClient member, String... keyFilters) {
+    private void subscribe(RawClient worker, String... keyFilters) {
         SubscribePacket packet = SubscribePacket.id(1).filter(filter, 1);
         for (String each : keyFilters) {
             packet.user("key-filter", each);
         }
-        member.subscribe(packet);
+        worker.subscribe(packet);
     }
 
     /** The payload is the key. */
@@ -64,17 +64,17 @@ class KeySelectionTest {
         return PublishPacket.of(topic, payload).qos(1, ++nextId).user(NAME, key);
     }
 
-    private static void gets(RawClient member, String... keys) {
-        List<String> got = Payloads.texts(member.receive(keys.length));
+    private static void gets(RawClient worker, String... keys) {
+        List<String> got = Payloads.texts(worker.receive(keys.length));
         assertThat(got).containsExactlyInAnyOrder(keys);
     }
 
     @Test
     @Tag("C137")
-    void everyKeyGoesToAMemberWhoseFilterMatchesIt() {
-        RawClient payment = member("payment");
-        RawClient ship = member("ship*");
-        RawClient region = member("eu-west-?");
+    void everyKeyGoesToAWorkerWhoseFilterMatchesIt() {
+        RawClient payment = worker("payment");
+        RawClient ship = worker("ship*");
+        RawClient region = worker("eu-west-?");
         long dropped = broker.dropped(DropReason.KEY_FILTERED);
         publish("payment");
         publish("shipping");
@@ -95,8 +95,8 @@ class KeySelectionTest {
         gets(payment, "payment");
         broker.awaitDropped(DropReason.KEY_FILTERED, dropped + nobodys.size());
 
-        // A member without a filter takes all keys, those of others too when it is their owner.
-        RawClient all = member();
+        // A worker without a filter takes all keys, those of others too when it is their owner.
+        RawClient all = worker();
         nobodys.forEach(this::publish);
         gets(all, nobodys.toArray(String[]::new));
         broker.awaitDropped(DropReason.KEY_FILTERED, dropped + nobodys.size());
@@ -104,32 +104,32 @@ class KeySelectionTest {
     }
 
     @Test
-    void aMemberMayHaveSeveralFiltersAndSubscribingAgainReplacesThem() {
-        RawClient member = member("a*", "b?");
+    void aWorkerMayHaveSeveralFiltersAndSubscribingAgainReplacesThem() {
+        RawClient worker = worker("a*", "b?");
         long dropped = broker.dropped(DropReason.KEY_FILTERED);
         publish("apple");
         publish("b1");
         publish("b12");
-        gets(member, "apple", "b1");
+        gets(worker, "apple", "b1");
         broker.awaitDropped(DropReason.KEY_FILTERED, dropped + 1);
-        subscribe(member, "b*");
+        subscribe(worker, "b*");
         publish("apple");
         publish("b12");
-        gets(member, "b12");
+        gets(worker, "b12");
         broker.awaitDropped(DropReason.KEY_FILTERED, dropped + 2);
-        subscribe(member);
+        subscribe(worker);
         publish("apple");
         publish("b12");
-        gets(member, "apple", "b12");
-        nothingMoreAt(member);
+        gets(worker, "apple", "b12");
+        nothingMoreAt(worker);
     }
 
     @Test
-    void theKeyOfAMemberThatIsAwayIsSkippedUnlessAnotherTakesIt() {
+    void theKeyOfAWorkerThatIsAwayIsSkippedUnlessAnotherTakesIt() {
         String id = Fresh.id();
         RawClient ship = broker.client(ConnectPacket.v5(id).lasting(600));
         subscribe(ship, "ship*");
-        RawClient other = member("other");
+        RawClient other = worker("other");
         ship.leave();
         long dropped = broker.dropped(DropReason.KEY_FILTERED);
         publish("shipping");
@@ -143,7 +143,7 @@ class KeySelectionTest {
     }
 
     @Test
-    void theKeyOfAMemberThatKeepsItsTurnWaitsForIt() {
+    void theKeyOfAWorkerThatKeepsItsTurnWaitsForIt() {
         try (TestBroker keeping =
                 TestBroker.start(
                         "sharing.default-strategy=key_shared",
@@ -169,7 +169,7 @@ class KeySelectionTest {
 
     @ParameterizedTest
     @ValueSource(ints = {4, 5})
-    void aMemberAtQos0IsRefused(int level) {
+    void aWorkerAtQos0IsRefused(int level) {
         RawClient client = broker.client(level);
         SubscribePacket mixed = SubscribePacket.id(3).filter(filter, 0).filter(topic + "/plain", 0);
         Received suback = client.trySubscribe(mixed);
@@ -186,7 +186,7 @@ class KeySelectionTest {
     @Test
     @Tag("C137")
     void messagesWithoutAKeyAreRoutedByTheirPublisherAndBlockNobody() {
-        List<RawClient> members = List.of(member(), member(), member());
+        List<RawClient> workers = List.of(worker(), worker(), worker());
         List<RawClient> publishers = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             publishers.add(i % 2 == 0 ? broker.v5() : broker.v4());
@@ -197,7 +197,7 @@ class KeySelectionTest {
                 each.publish(topic, publishers.indexOf(each) + " " + payload, 1);
             }
         }
-        List<Pool.Taken> firsts = Pool.of(members).hold(20);
+        List<Pool.Taken> firsts = Pool.of(workers).hold(20);
         assertThat(firsts).allMatch(each -> each.text().endsWith("m:1"));
         assertThat(Pool.takersOf(firsts)).hasSize(3);
         // Odd keys pass them by.
@@ -205,13 +205,13 @@ class KeySelectionTest {
         for (String key : List.of("", "*", "é", "\uD83D\uDE00", long64)) {
             publisher.publish(message(key, "odd"));
         }
-        assertThat(Pool.texts(Pool.of(members).take(5))).allMatch("odd"::equals);
-        for (RawClient member : members) {
+        assertThat(Pool.texts(Pool.of(workers).take(5))).allMatch("odd"::equals);
+        for (RawClient worker : workers) {
             firsts.stream()
-                    .filter(each -> each.member().equals(member))
-                    .forEach(each -> member.acknowledge(each.delivery()));
+                    .filter(each -> each.worker().equals(worker))
+                    .forEach(each -> worker.acknowledge(each.delivery()));
         }
-        List<Pool.Taken> rest = Pool.of(members).take(40);
+        List<Pool.Taken> rest = Pool.of(workers).take(40);
         for (int i = 0; i < 20; i++) {
             String own = i + " ";
             assertThat(Pool.texts(rest).stream().filter(text -> text.startsWith(own)))
@@ -221,13 +221,13 @@ class KeySelectionTest {
 
     @Test
     void theFirstUserPropertyOfTheNameIsTheKey() {
-        RawClient member = member("first");
+        RawClient worker = worker("first");
         publisher.publish(message("first", "m").user(NAME, "second").user("x", "third"));
-        gets(member, "m");
+        gets(worker, "m");
         long dropped = broker.dropped(DropReason.KEY_FILTERED);
         publisher.publish(message("second", "m").user(NAME, "first"));
         broker.awaitDropped(DropReason.KEY_FILTERED, dropped + 1);
-        nothingMoreAt(member);
+        nothingMoreAt(worker);
     }
 
     @ParameterizedTest
@@ -246,10 +246,10 @@ class KeySelectionTest {
                 TestBroker.start("sharing.default-strategy=key_shared", "sharing.key=" + key)) {
             RawClient p = other.client(ConnectPacket.v5("p"));
             RawClient q = other.client(ConnectPacket.v4("q"));
-            RawClient member = other.v5();
-            member.subscribe("$share/g/t/#", 1);
+            RawClient worker = other.v5();
+            worker.subscribe("$share/g/t/#", 1);
             p.publish("t/a/b", "p t/a/b", 1);
-            Received first = member.delivery();
+            Received first = worker.delivery();
             all.stream()
                     .skip(1)
                     .forEach(
@@ -258,18 +258,18 @@ class KeySelectionTest {
                                 from.publish(each.substring(2), each, 1);
                             });
             List<String> free = new ArrayList<>();
-            Received next = member.poll(Payloads.QUIET);
+            Received next = worker.poll(Payloads.QUIET);
             while (next != null) {
-                member.acknowledge(next);
+                worker.acknowledge(next);
                 free.add(next.text());
-                next = member.poll(Payloads.QUIET);
+                next = worker.poll(Payloads.QUIET);
             }
             List<String> expected = new ArrayList<>(all);
             expected.removeAll(sameKey.get(key));
             assertThat(free).containsExactlyInAnyOrderElementsOf(expected);
-            member.acknowledge(first);
+            worker.acknowledge(first);
             int held = sameKey.get(key).size() - 1;
-            assertThat(Payloads.texts(member.receive(held)))
+            assertThat(Payloads.texts(worker.receive(held)))
                     .containsExactlyElementsOf(
                             all.stream().filter(sameKey.get(key)::contains).skip(1).toList());
         }

@@ -27,13 +27,13 @@ class MemoryIsolationTest {
 
     @ParameterizedTest
     @CsvSource({"$share/gone/big, skip", "$share/gone/big, keep", "big, skip"})
-    void anAbandonedSubscriberLeavesMemoryForAHealthyGroup(String filter, String offlineMembers) {
+    void anAbandonedSubscriberLeavesMemoryForAHealthyGroup(String filter, String offlineWorkers) {
         try (TestBroker broker =
                         TestBroker.administered(
                                 "limits.memory=4MiB",
                                 "sharing.backlog.overflow=drop_oldest",
                                 "session.queue-overflow=drop_oldest",
-                                "sharing.offline-members=" + offlineMembers);
+                                "sharing.offline-members=" + offlineWorkers);
                 Admin admin = broker.admin()) {
             abandon(broker, "gone", filter);
             RawClient device = broker.v4();
@@ -241,7 +241,7 @@ class MemoryIsolationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"round_robin_per_group", "key_shared"})
-    void publishersAreNotSlowedWhileNoMemberIsOnlineNorWhenOneReturns(String strategy) {
+    void publishersAreNotSlowedWhileNoWorkerIsOnlineNorWhenOneReturns(String strategy) {
         try (TestBroker broker = TestBroker.start("sharing.default-strategy=" + strategy)) {
             abandon(broker, "deploying", "$share/pool/jobs");
             RawClient device = broker.v4();
@@ -257,7 +257,7 @@ class MemoryIsolationTest {
     }
 
     @Test
-    void withNoMemberOnlinePublishersAreSlowedNearTheLimit() {
+    void withNoWorkerOnlinePublishersAreSlowedNearTheLimit() {
         try (TestBroker broker =
                 TestBroker.start(
                         "sharing.backlog.max-messages=100", "sharing.backlog.high-water=10")) {
@@ -274,19 +274,19 @@ class MemoryIsolationTest {
     }
 
     @Test
-    void slowedPublishersAreReleasedWhenTheLastMemberGoesOffline() {
+    void slowedPublishersAreReleasedWhenTheLastWorkerGoesOffline() {
         try (TestBroker broker =
                 TestBroker.start("sharing.backlog.high-water=4", "sharing.backlog.slow-limit=1h")) {
-            RawClient member =
+            RawClient worker =
                     broker.client(
                             ConnectPacket.v5("w").lasting(3_600).with(Property.RECEIVE_MAXIMUM, 1));
-            member.subscribe("$share/pool/jobs", 1);
+            worker.subscribe("$share/pool/jobs", 1);
             RawClient device = broker.v5();
             publish(device, "jobs", 4);
             device.send(PublishPacket.of("jobs", "x").qos(1, 1)).ping();
             assertThat(broker.counted(Counter.ACKS_WITHHELD)).isOne();
 
-            member.leave();
+            worker.leave();
 
             device.expect(Type.PUBACK, 1);
         }

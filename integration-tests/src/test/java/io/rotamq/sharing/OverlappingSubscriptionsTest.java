@@ -122,7 +122,7 @@ class OverlappingSubscriptionsTest {
 
     @Test
     @DisplayName("B3: each group member sees its own identifier")
-    void eachGroupMemberSeesItsOwnIdentifier() {
+    void eachGroupWorkerSeesItsOwnIdentifier() {
         RawClient other = merging.v5();
         subscribe(client, "$share/g/" + root, 1, 7);
         subscribe(other, "$share/g/" + root, 1, 9);

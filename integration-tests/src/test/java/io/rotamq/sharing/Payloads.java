@@ -52,8 +52,8 @@ final class Payloads {
     }
 
     /** All of these together received each payload exactly once. */
-    static void eachOnceAt(List<String> payloads, ForeignClient... members) {
-        List<Inbox> inboxes = Arrays.stream(members).map(ForeignClient::inbox).toList();
+    static void eachOnceAt(List<String> payloads, ForeignClient... workers) {
+        List<Inbox> inboxes = Arrays.stream(workers).map(ForeignClient::inbox).toList();
         Inbox.awaitTotal(payloads.size(), inboxes);
         Await.elapsed(QUIET);
         List<String> received = new ArrayList<>();

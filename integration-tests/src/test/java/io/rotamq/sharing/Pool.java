@@ -8,29 +8,29 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Members of one group, read in turn by the thread of the test. */
+/** Workers of one group, read in turn by the thread of the test. */
 final class Pool {
     private static final Duration LOOK = Duration.ofMillis(2);
 
     /** A delivery and who got it. */
-    record Taken(RawClient member, Received delivery) {
+    record Taken(RawClient worker, Received delivery) {
         String text() {
             return delivery.text();
         }
     }
 
-    private final List<RawClient> members;
+    private final List<RawClient> workers;
 
-    private Pool(List<RawClient> members) {
-        this.members = members;
+    private Pool(List<RawClient> workers) {
+        this.workers = workers;
     }
 
-    static Pool of(List<RawClient> members) {
-        return new Pool(List.copyOf(members));
+    static Pool of(List<RawClient> workers) {
+        return new Pool(List.copyOf(workers));
     }
 
-    static Pool of(RawClient... members) {
-        return of(List.of(members));
+    static Pool of(RawClient... workers) {
+        return of(List.of(workers));
     }
 
     /** So many deliveries, whoever gets them; each is acknowledged at once. */
@@ -63,12 +63,12 @@ final class Pool {
 
     static Set<RawClient> takersOf(List<Taken> all) {
         Set<RawClient> takers = new LinkedHashSet<>();
-        all.forEach(each -> takers.add(each.member()));
+        all.forEach(each -> takers.add(each.worker()));
         return takers;
     }
 
-    static List<String> textsAt(RawClient member, List<Taken> all) {
-        return all.stream().filter(t -> t.member().equals(member)).map(Taken::text).toList();
+    static List<String> textsAt(RawClient worker, List<Taken> all) {
+        return all.stream().filter(t -> t.worker().equals(worker)).map(Taken::text).toList();
     }
 
     static List<String> texts(List<Taken> all) {
@@ -81,15 +81,15 @@ final class Pool {
             if (System.nanoTime() > deadline) {
                 throw new AssertionError(into.size() + " of " + count + " came: " + texts(into));
             }
-            for (RawClient member : members) {
-                Received next = into.size() < count ? member.poll(LOOK) : null;
+            for (RawClient worker : workers) {
+                Received next = into.size() < count ? worker.poll(LOOK) : null;
                 while (next != null) {
                     deadline = System.nanoTime() + RawClient.PATIENCE.toNanos();
-                    into.add(new Taken(member, next));
+                    into.add(new Taken(worker, next));
                     if (acknowledge) {
-                        member.acknowledge(next);
+                        worker.acknowledge(next);
                     }
-                    next = into.size() < count ? member.poll(LOOK) : null;
+                    next = into.size() < count ? worker.poll(LOOK) : null;
                 }
             }
         }

@@ -55,18 +55,18 @@ class SettingsChangeIT {
         return FullCheck.widen(List.of(2), List.of(1));
     }
 
-    /** Members of one group, and who got what. */
+    /** Workers of one group, and who got what. */
     private static final class Group implements AutoCloseable {
-        final List<HiveMq5> members = new ArrayList<>();
+        final List<HiveMq5> workers = new ArrayList<>();
 
         Group(TestBroker broker, String filter) {
             for (int i = 0; i < 4; i++) {
-                members.add(HiveMq5.connect(broker));
-                members.get(i).subscribe(filter, 1);
+                workers.add(HiveMq5.connect(broker));
+                workers.get(i).subscribe(filter, 1);
             }
         }
 
-        /** How many members got some of these, once all of them are there. */
+        /** How many workers got some of these, once all of them are there. */
         int takersOf(List<String> payloads) {
             Set<String> wanted = new HashSet<>(payloads);
             List<Integer> counts = new ArrayList<>();
@@ -74,19 +74,19 @@ class SettingsChangeIT {
                     .until(
                             () -> {
                                 counts.clear();
-                                members.forEach(m -> counts.add(count(m, wanted)));
+                                workers.forEach(m -> counts.add(count(m, wanted)));
                                 return counts.stream().mapToInt(i -> i).sum() >= wanted.size();
                             });
             return (int) counts.stream().filter(count -> count > 0).count();
         }
 
-        private static int count(HiveMq5 member, Set<String> wanted) {
-            return (int) member.inbox().payloads().stream().filter(wanted::contains).count();
+        private static int count(HiveMq5 worker, Set<String> wanted) {
+            return (int) worker.inbox().payloads().stream().filter(wanted::contains).count();
         }
 
         @Override
         public void close() {
-            members.forEach(HiveMq5::close);
+            workers.forEach(HiveMq5::close);
         }
     }
 
@@ -123,10 +123,10 @@ class SettingsChangeIT {
                         admin.reset("g", topic);
                         assertThat(takers(load, group, 100)).isEqualTo(4);
                     });
-            Payloads.eachOnceAt(load.published(), group.members.toArray(HiveMq5[]::new));
-            Payloads.eachOnceAt(load.published(), other.members.toArray(HiveMq5[]::new));
-            for (HiveMq5 member : other.members) {
-                assertThat(member.inbox().size())
+            Payloads.eachOnceAt(load.published(), group.workers.toArray(HiveMq5[]::new));
+            Payloads.eachOnceAt(load.published(), other.workers.toArray(HiveMq5[]::new));
+            for (HiveMq5 worker : other.workers) {
+                assertThat(worker.inbox().size())
                         .as("the other group was not touched")
                         .isCloseTo(
                                 load.published().size() / 4,
@@ -157,7 +157,7 @@ class SettingsChangeIT {
             assertThat(atSlow).doesNotHaveDuplicates();
             List<String> expected = new ArrayList<>(load.published());
             expected.removeAll(atSlow);
-            Payloads.eachOnceAt(expected, group.members.toArray(HiveMq5[]::new));
+            Payloads.eachOnceAt(expected, group.workers.toArray(HiveMq5[]::new));
         }
     }
 
@@ -195,19 +195,19 @@ class SettingsChangeIT {
             admin.rule("g", "*", "\"strategy\":\"failover\"");
             assertThat(takers(broker, publisher, "g")).isEqualTo(1);
             assertThat(takers(broker, publisher, "other")).isEqualTo(4);
-            RawClient member = broker.v5();
-            member.subscribe(filter, 1);
+            RawClient worker = broker.v5();
+            worker.subscribe(filter, 1);
             assertThat(admin.group("g", topic)).contains("failover");
         }
     }
 
-    /** How many of four members of this group share forty messages of one publisher. */
+    /** How many of four workers of this group share forty messages of one publisher. */
     private int takers(TestBroker broker, RawClient publisher, String share) {
-        List<RawClient> members = IntStream.range(0, 4).mapToObj(i -> broker.v5()).toList();
-        members.forEach(member -> member.subscribe("$share/" + share + "/" + topic, 1));
+        List<RawClient> workers = IntStream.range(0, 4).mapToObj(i -> broker.v5()).toList();
+        workers.forEach(worker -> worker.subscribe("$share/" + share + "/" + topic, 1));
         Payloads.publish(publisher, topic, Payloads.of("p", 40), 1);
-        int takers = Pool.of(members).takers(40).size();
-        members.forEach(RawClient::leave);
+        int takers = Pool.of(workers).takers(40).size();
+        workers.forEach(RawClient::leave);
         return takers;
     }
 

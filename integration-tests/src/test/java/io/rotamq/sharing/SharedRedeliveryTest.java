@@ -20,10 +20,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What becomes of messages that a member did not finish. */
+/** What becomes of messages that a worker did not finish. */
 class SharedRedeliveryTest extends BrokerFixture {
 
-    /** How a member goes for good. */
+    /** How a worker goes for good. */
     enum Departure {
         CLOSE,
         RESET,
@@ -36,7 +36,7 @@ class SharedRedeliveryTest extends BrokerFixture {
     @ParameterizedTest
     @Tag("C15")
     @EnumSource
-    void inflightQos1OfAMemberThatGoesForGoodReachesAnother(Departure departure) {
+    void inflightQos1OfAWorkerThatGoesForGoodReachesAnother(Departure departure) {
         String idA = Fresh.id();
         RawClient a = member(ConnectPacket.v5(idA).keepAlive(1), 1);
         RawClient b = member(1);
@@ -59,7 +59,7 @@ class SharedRedeliveryTest extends BrokerFixture {
 
     @Test
     @Tag("C16")
-    void theShareOfAnExpiredSessionGoesToALaterMember() {
+    void theShareOfAnExpiredSessionGoesToALaterWorker() {
         member(ConnectPacket.v5(Fresh.id()).lasting(2), 1).leave();
         List<String> published = publish(50, 1);
         RawClient second = member(1);
@@ -145,7 +145,7 @@ class SharedRedeliveryTest extends BrokerFixture {
 
     @Test
     @Tag("C21")
-    void eachMemberGetsItsGrantedQos() {
+    void eachWorkerGetsItsGrantedQos() {
         RawClient q0 = member(0);
         RawClient q1 = member(1);
         RawClient q2 = member(2);
@@ -157,11 +157,11 @@ class SharedRedeliveryTest extends BrokerFixture {
 
     @Test
     @Tag("C21")
-    void whatLiesInADeadSocketReachesAnotherMember() {
+    void whatLiesInADeadSocketReachesAnotherWorker() {
         RawClient dead = member(1);
         RawClient b = member(1);
         List<String> all = publish(40, 1);
-        // The member's share was written to its socket, and nobody has read it.
+        // The worker's share was written to its socket, and nobody has read it.
         List<String> atB = new ArrayList<>(texts(b.receive(20)));
         dead.reset();
         atB.addAll(texts(b.receive(20)));
@@ -170,7 +170,7 @@ class SharedRedeliveryTest extends BrokerFixture {
 
     @Test
     @Tag("C23")
-    void aGroupNeverGoesSilentWhileMembersStopAndReturn() throws Exception {
+    void aGroupNeverGoesSilentWhileWorkersStopAndReturn() throws Exception {
         List<String> ids = List.of(Fresh.id(), Fresh.id(), Fresh.id(), Fresh.id());
         Workers workers = new Workers(broker, shared, ids);
         List<String> published = new ArrayList<>();

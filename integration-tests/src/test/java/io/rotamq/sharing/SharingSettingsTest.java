@@ -24,17 +24,17 @@ class SharingSettingsTest {
     }
 
     @Test
-    void switchingOffRefusesNewMembersAndKeepsPresentOnes() {
+    void switchingOffRefusesNewWorkersAndKeepsPresentOnes() {
         try (ApiBroker api = new ApiBroker()) {
-            RawClient member = api.worker("member", "$share/a/t");
+            RawClient worker = api.worker("member", "$share/a/t");
             api.call("PATCH", "/sharing", "{'enabled':false}");
             assertThat(announced(api)).isZero();
-            assertThat(join(member, "b")).isEqualTo(0x9E);
+            assertThat(join(worker, "b")).isEqualTo(0x9E);
             assertThat(join(api.client(ConnectPacket.v4("old")), "a")).isEqualTo(0x80);
             api.call("POST", "/publish", "{'topic':'t','payload':'x'}");
-            assertThat(member.receive().text()).isEqualTo("x");
+            assertThat(worker.receive().text()).isEqualTo("x");
             api.call("DELETE", "/sharing", "");
-            assertThat(join(member, "b")).isOne();
+            assertThat(join(worker, "b")).isOne();
         }
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each publisher keeps its member. */
+/** Each publisher keeps its worker. */
 class StickyGroupIT {
     private static final int MEMBERS = 4;
 
@@ -31,16 +31,16 @@ class StickyGroupIT {
                 "sharing.default-strategy=sticky", "sharing.initial-pick=" + initialPick);
     }
 
-    private List<RawClient> members(TestBroker broker) {
-        List<RawClient> members = new ArrayList<>();
+    private List<RawClient> workers(TestBroker broker) {
+        List<RawClient> workers = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
-            members.add(broker.client(ConnectPacket.v5("member-" + i).lasting(600)));
-            members.get(i).subscribe(filter, 1);
+            workers.add(broker.client(ConnectPacket.v5("member-" + i).lasting(600)));
+            workers.get(i).subscribe(filter, 1);
         }
-        return members;
+        return workers;
     }
 
-    /** Publishes to both topics in turn; all of it must reach one member. */
+    /** Publishes to both topics in turn; all of it must reach one worker. */
     private RawClient owner(Pool pool, RawClient publisher, int messages) {
         Set<RawClient> owners = new HashSet<>();
         for (int i = 0; i < messages; i += 2) {
@@ -54,18 +54,18 @@ class StickyGroupIT {
 
     @Test
     @DisplayName("a publisher keeps its member while that stays, then gets another and keeps it")
-    void aPublisherKeepsItsMemberWhileThatStays() {
+    void aPublisherKeepsItsWorkerWhileThatStays() {
         try (TestBroker broker = broker("random")) {
-            List<RawClient> members = members(broker);
+            List<RawClient> workers = workers(broker);
             String id = Fresh.id();
             RawClient x = broker.client(ConnectPacket.v5(id));
-            Pool all = Pool.of(members);
+            Pool all = Pool.of(workers);
             RawClient one = owner(all, x, 100);
 
-            // Its member disconnects: another one, which stays when the first comes back.
-            int index = members.indexOf(one);
+            // Its worker disconnects: another one, which stays when the first comes back.
+            int index = workers.indexOf(one);
             one.leave();
-            List<RawClient> others = new ArrayList<>(members);
+            List<RawClient> others = new ArrayList<>(workers);
             others.remove(one);
             RawClient two = owner(Pool.of(others), x, 20);
             RawClient back = broker.client(ConnectPacket.v5("member-" + index).lasting(600));
@@ -73,7 +73,7 @@ class StickyGroupIT {
             assertThat(owner(Pool.of(others), x, 20)).isSameAs(two);
             nothingMoreAt(others.toArray(RawClient[]::new));
 
-            // Its member unsubscribes: another one again.
+            // Its worker unsubscribes: another one again.
             two.unsubscribe(filter);
             RawClient three = owner(Pool.of(others), x, 20);
             assertThat(three).isNotSameAs(two);
@@ -88,7 +88,7 @@ class StickyGroupIT {
     @ValueSource(strings = {"random", "local", "hash_clientid", "hash_topic"})
     void everyFirstPickSpreadsPublishersAndKeepsThem(String pick) {
         try (TestBroker broker = broker(pick)) {
-            Pool pool = Pool.of(members(broker));
+            Pool pool = Pool.of(workers(broker));
             Set<RawClient> owners = new HashSet<>();
             for (int i = 0; i < 40; i++) {
                 try (RawClient publisher = broker.v5()) {
@@ -105,9 +105,9 @@ class StickyGroupIT {
 
     @Test
     @DisplayName("first pick hash_clientid: the same client gets the same member again")
-    void aClientIdIsHashedToTheSameMemberAgain() {
+    void aClientIdIsHashedToTheSameWorkerAgain() {
         try (TestBroker broker = broker("hash_clientid")) {
-            Pool pool = Pool.of(members(broker));
+            Pool pool = Pool.of(workers(broker));
             for (int i = 0; i < 10; i++) {
                 Set<RawClient> owners = new HashSet<>();
                 for (int connection = 0; connection < 3; connection++) {
@@ -123,9 +123,9 @@ class StickyGroupIT {
 
     @Test
     @DisplayName("first pick hash_topic: whoever begins with a topic gets the member of that topic")
-    void aFirstTopicIsHashedToTheSameMemberAgain() {
+    void aFirstTopicIsHashedToTheSameWorkerAgain() {
         try (TestBroker broker = broker("hash_topic")) {
-            Pool pool = Pool.of(members(broker));
+            Pool pool = Pool.of(workers(broker));
             for (int i = 0; i < 10; i++) {
                 Set<RawClient> owners = new HashSet<>();
                 for (int other = 0; other < 3; other++) {
@@ -141,12 +141,12 @@ class StickyGroupIT {
 
     @Test
     @DisplayName("many publishers at once, each in order at one member")
-    void manyPublishersAtOnceKeepTheirOrderAtOneMember() {
+    void manyPublishersAtOnceKeepTheirOrderAtOneWorker() {
         try (TestBroker broker = broker("random")) {
-            List<HiveMq5> members = new ArrayList<>();
+            List<HiveMq5> workers = new ArrayList<>();
             for (int i = 0; i < MEMBERS; i++) {
-                members.add(HiveMq5.connect(broker));
-                members.get(i).subscribe(filter, 1);
+                workers.add(HiveMq5.connect(broker));
+                workers.get(i).subscribe(filter, 1);
             }
             List<HiveMq5> publishers = new ArrayList<>();
             for (int i = 0; i < 12; i++) {
@@ -158,11 +158,11 @@ class StickyGroupIT {
                             i -> publishers.get(i).publishAll(first, Payloads.of("p" + i, 500), 1));
             List<String> published = new ArrayList<>();
             numbers.forEach(i -> published.addAll(Payloads.of("p" + i, 500)));
-            Payloads.eachOnceAt(published, members.toArray(HiveMq5[]::new));
+            Payloads.eachOnceAt(published, workers.toArray(HiveMq5[]::new));
             for (int i : numbers) {
                 String own = "p" + i + ":";
                 List<List<String>> parts =
-                        members.stream()
+                        workers.stream()
                                 .map(m -> m.inbox().payloads())
                                 .map(all -> all.stream().filter(p -> p.startsWith(own)).toList())
                                 .filter(part -> !part.isEmpty())
@@ -170,7 +170,7 @@ class StickyGroupIT {
                 assertThat(parts).containsExactly(Payloads.of("p" + i, 500));
             }
             publishers.forEach(HiveMq5::close);
-            members.forEach(HiveMq5::close);
+            workers.forEach(HiveMq5::close);
         }
     }
 }

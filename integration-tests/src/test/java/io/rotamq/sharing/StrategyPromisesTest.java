@@ -22,7 +22,7 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What each strategy promises when a member is slow, away or dead, and about order. */
+/** What each strategy promises when a worker is slow, away or dead, and about order. */
 class StrategyPromisesTest {
     private final String root = Fresh.topic();
     private final String filter = "$share/g/" + root + "/#";
@@ -46,7 +46,7 @@ class StrategyPromisesTest {
         KEY_SHARED
     }
 
-    /** All that allow more than one member. */
+    /** All that allow more than one worker. */
     enum Strategy {
         ROUND_ROBIN_PER_GROUP,
         ROUND_ROBIN,
@@ -66,19 +66,19 @@ class StrategyPromisesTest {
                 "sharing.key=topic");
     }
 
-    private RawClient member(TestBroker broker, int window) {
-        RawClient member =
+    private RawClient worker(TestBroker broker, int window) {
+        RawClient worker =
                 broker.client(ConnectPacket.v5(Fresh.id()).with(Property.RECEIVE_MAXIMUM, window));
-        member.subscribe(filter, 1);
-        return member;
+        worker.subscribe(filter, 1);
+        return worker;
     }
 
     @ParameterizedTest
     @EnumSource
-    void aFullMemberIsPassedOverByThoseThatBalance(Balancing strategy) {
+    void aFullWorkerIsPassedOverByThoseThatBalance(Balancing strategy) {
         try (TestBroker broker = broker(strategy)) {
-            RawClient full = member(broker, 1);
-            RawClient quick = member(broker, 1);
+            RawClient full = worker(broker, 1);
+            RawClient quick = worker(broker, 1);
             RawClient publisher = broker.v5();
             List<String> published = Payloads.of("p", 60);
             List<String> got = new ArrayList<>();
@@ -102,15 +102,15 @@ class StrategyPromisesTest {
     @EnumSource
     void theMessagesOfAFullOwnerWaitForItInOrderWhileOthersFlow(Affinity strategy) {
         try (TestBroker broker = broker(strategy)) {
-            List<RawClient> members = List.of(member(broker, 2), member(broker, 2));
+            List<RawClient> workers = List.of(worker(broker, 2), worker(broker, 2));
             RawClient publisher = broker.v5();
             List<String> published = Payloads.of("p", 10);
             Payloads.publish(publisher, topic, published, 1);
             int window = strategy == Affinity.KEY_SHARED ? 1 : 2;
-            List<Taken> held = Pool.of(members).hold(window);
+            List<Taken> held = Pool.of(workers).hold(window);
             assertThat(Pool.takersOf(held)).hasSize(1);
-            RawClient owner = held.getFirst().member();
-            RawClient other = members.get(1 - members.indexOf(owner));
+            RawClient owner = held.getFirst().worker();
+            RawClient other = workers.get(1 - workers.indexOf(owner));
             nothingMoreAt(owner, other);
             if (strategy != Affinity.FAILOVER) {
                 untilTheOtherGetsOne(broker, other);
@@ -130,7 +130,7 @@ class StrategyPromisesTest {
         }
     }
 
-    /** Others publish to other topics until the other member owns one: it gets that at once. */
+    /** Others publish to other topics until the other worker owns one: it gets that at once. */
     private void untilTheOtherGetsOne(TestBroker broker, RawClient other) {
         Received got = null;
         for (int i = 0; got == null && i < 60; i++) {
@@ -147,26 +147,26 @@ class StrategyPromisesTest {
     @EnumSource
     void whoIsAwayGetsNothingAndTheOthersEverything(Strategy strategy) {
         try (TestBroker broker = broker(strategy)) {
-            List<RawClient> members = new ArrayList<>();
+            List<RawClient> workers = new ArrayList<>();
             List<ConnectPacket> connects = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
                 connects.add(ConnectPacket.v5(Fresh.id()).lasting(600));
-                members.add(broker.client(connects.get(i)));
-                members.get(i).subscribe(filter, 1);
+                workers.add(broker.client(connects.get(i)));
+                workers.get(i).subscribe(filter, 1);
             }
-            publishFromMany(broker, "before", members);
-            RawClient away = members.removeFirst();
+            publishFromMany(broker, "before", workers);
+            RawClient away = workers.removeFirst();
             away.leave();
-            publishFromMany(broker, "meanwhile", members);
+            publishFromMany(broker, "meanwhile", workers);
             RawClient back = broker.client(connects.getFirst());
             nothingMoreAt(back);
-            members.add(back);
-            publishFromMany(broker, "after", members);
+            workers.add(back);
+            publishFromMany(broker, "after", workers);
         }
     }
 
-    /** Ten publishers, three topics each; everything must reach these members, each once. */
-    private void publishFromMany(TestBroker broker, String name, List<RawClient> members) {
+    /** Ten publishers, three topics each; everything must reach these workers, each once. */
+    private void publishFromMany(TestBroker broker, String name, List<RawClient> workers) {
         List<String> published = new ArrayList<>();
         List<Taken> taken = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
@@ -176,30 +176,30 @@ class StrategyPromisesTest {
                     publisher.publish(root + "/" + name + t, payload, 1);
                     published.add(payload);
                 }
-                taken.addAll(Pool.of(members).take(3));
+                taken.addAll(Pool.of(workers).take(3));
             }
         }
         assertThat(Pool.texts(taken)).containsExactlyInAnyOrderElementsOf(published);
-        nothingMoreAt(members.toArray(RawClient[]::new));
+        nothingMoreAt(workers.toArray(RawClient[]::new));
     }
 
     @ParameterizedTest
     @EnumSource
-    void whatADeadMemberHeldGoesToAnotherInOrderAndFirst(Strategy strategy) {
+    void whatADeadWorkerHeldGoesToAnotherInOrderAndFirst(Strategy strategy) {
         try (TestBroker broker = broker(strategy)) {
-            List<RawClient> members =
-                    new ArrayList<>(List.of(member(broker, 100), member(broker, 100)));
+            List<RawClient> workers =
+                    new ArrayList<>(List.of(worker(broker, 100), worker(broker, 100)));
             RawClient publisher = broker.v5();
             Payloads.publish(publisher, topic, range("p", 1, 8), 1);
             int inHand = strategy == Strategy.KEY_SHARED ? 1 : 8;
-            List<Taken> held = Pool.of(members).hold(inHand);
-            RawClient dead = held.getFirst().member();
-            members.remove(dead);
+            List<Taken> held = Pool.of(workers).hold(inHand);
+            RawClient dead = held.getFirst().worker();
+            workers.remove(dead);
             dead.reset();
-            RawClient alive = members.getFirst();
+            RawClient alive = workers.getFirst();
             List<String> own = Pool.textsAt(alive, held);
             held.stream()
-                    .filter(each -> each.member().equals(alive))
+                    .filter(each -> each.worker().equals(alive))
                     .forEach(each -> alive.send(AckPacket.puback(each.delivery().packetId())));
 
             List<String> expected = new ArrayList<>(range("p", 1, 8));
@@ -215,9 +215,9 @@ class StrategyPromisesTest {
 
     @ParameterizedTest
     @EnumSource
-    void theMessagesOfOnePublisherKeepTheirOrderAtEachMember(Strategy strategy) {
+    void theMessagesOfOnePublisherKeepTheirOrderAtEachWorker(Strategy strategy) {
         try (TestBroker broker = broker(strategy)) {
-            List<RawClient> members = List.of(member(broker, 3), member(broker, 3));
+            List<RawClient> workers = List.of(worker(broker, 3), worker(broker, 3));
             RawClient publisher = broker.v5();
             Bytes burst = new Bytes();
             for (int id = 1; id <= 100; id++) {
@@ -227,13 +227,13 @@ class StrategyPromisesTest {
             for (int round = 0; round < 5; round++) {
                 publisher.send(burst.toArray());
                 all.clear();
-                all.addAll(Pool.of(members).take(100));
+                all.addAll(Pool.of(workers).take(100));
                 for (int id = 1; id <= 100; id++) {
                     publisher.expect(Type.PUBACK, id);
                 }
-                for (RawClient member : members) {
+                for (RawClient worker : workers) {
                     List<Integer> got =
-                            Pool.textsAt(member, all).stream().map(Integer::valueOf).toList();
+                            Pool.textsAt(worker, all).stream().map(Integer::valueOf).toList();
                     assertThat(got).isSorted().doesNotHaveDuplicates();
                 }
                 assertThat(Pool.texts(all)).doesNotHaveDuplicates();
@@ -245,14 +245,14 @@ class StrategyPromisesTest {
     @EnumSource
     void aStreamWithAnOwnerStaysInOrderInTheWholeGroup(Affinity strategy) {
         try (TestBroker broker = broker(strategy)) {
-            List<RawClient> members = List.of(member(broker, 3), member(broker, 3));
+            List<RawClient> workers = List.of(worker(broker, 3), worker(broker, 3));
             RawClient publisher = broker.v5();
             Bytes burst = new Bytes();
             for (int id = 1; id <= 100; id++) {
                 burst.raw(PublishPacket.of(topic, String.valueOf(id)).qos(1, id).encode(5));
             }
             publisher.send(burst.toArray());
-            List<Taken> all = Pool.of(members).take(100);
+            List<Taken> all = Pool.of(workers).take(100);
             assertThat(Pool.takersOf(all)).hasSize(1);
             assertThat(Pool.texts(all)).isEqualTo(numbers(1, 100));
         }
@@ -262,26 +262,26 @@ class StrategyPromisesTest {
     @EnumSource
     void aStreamWithAnOwnerStaysInOrderWhenOwnersDie(Affinity strategy) {
         try (TestBroker broker = broker(strategy)) {
-            List<RawClient> members = new ArrayList<>();
+            List<RawClient> workers = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
-                members.add(member(broker, 5));
+                workers.add(worker(broker, 5));
             }
             RawClient publisher = broker.v5();
             int finished = 0;
-            for (int next = 1; members.size() > 1; next += 30) {
+            for (int next = 1; workers.size() > 1; next += 30) {
                 for (int i = next; i < next + 30; i++) {
                     publisher.publish(topic, String.valueOf(i), 1);
                 }
-                Pool pool = Pool.of(members);
+                Pool pool = Pool.of(workers);
                 List<String> done = Pool.texts(pool.take(20));
                 assertThat(done).isEqualTo(numbers(finished + 1, finished + 20));
                 finished += 20;
-                RawClient owner = pool.hold(1).getFirst().member();
-                members.remove(owner);
+                RawClient owner = pool.hold(1).getFirst().worker();
+                workers.remove(owner);
                 // What it acknowledged is known, so that nothing of it comes again.
                 owner.ping().reset();
             }
-            RawClient last = members.getFirst();
+            RawClient last = workers.getFirst();
             List<String> rest = Payloads.texts(last.receive(90 - finished));
             assertThat(rest).isEqualTo(numbers(finished + 1, 90));
             nothingMoreAt(last);
@@ -300,13 +300,13 @@ class StrategyPromisesTest {
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "KEY_SHARED")
     void qos0GoesToWhoeverIsThereAndIsNeverDoubled(Strategy strategy) {
         try (TestBroker broker = broker(strategy)) {
-            RawClient member = broker.v5();
-            member.subscribe(filter, 0);
+            RawClient worker = broker.v5();
+            worker.subscribe(filter, 0);
             RawClient other = broker.v4();
             other.subscribe(filter, 0);
             RawClient publisher = broker.v5();
             Payloads.publish(publisher, topic, Payloads.of("p", 50), 0);
-            Set<String> got = Set.copyOf(Pool.texts(Pool.of(member, other).take(50)));
+            Set<String> got = Set.copyOf(Pool.texts(Pool.of(worker, other).take(50)));
             assertThat(got).containsExactlyInAnyOrderElementsOf(Payloads.of("p", 50));
         }
     }

@@ -22,7 +22,7 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members of one group, each on a thread, with persistent sessions and small windows. Each stops
+ * Workers of one group, each on a thread, with persistent sessions and small windows. Each stops
  * now and then in the middle of a delivery, breaks its connection and comes back.
  */
 final class Workers {

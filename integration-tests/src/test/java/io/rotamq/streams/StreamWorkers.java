@@ -22,8 +22,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The MQTT 5 consumers of one subscription, and what they saw. They work only inside {@link
- * #await}, on the caller's thread.
+ * The MQTT 5 workers of one subscription, and what they saw. They work only inside {@link #await},
+ * on the caller's thread.
  */
 final class StreamWorkers implements AutoCloseable {
     final List<Seen> seen = new ArrayList<>();
@@ -44,7 +44,7 @@ final class StreamWorkers implements AutoCloseable {
     }
 
     /** A delivery whose payload is {@code key:sequence}. */
-    record Seen(String consumer, Received packet) {
+    record Seen(String worker, Received packet) {
         String key() {
             return packet.text().substring(0, packet.text().indexOf(':'));
         }
@@ -161,7 +161,7 @@ final class StreamWorkers implements AutoCloseable {
                 type.equals("key_shared")
                         ? other -> other.key().equals(next.key())
                         : other ->
-                                !other.consumer().equals(next.consumer())
+                                !other.worker().equals(next.worker())
                                         && other.number("partition") == next.number("partition");
         assertThat(workers.stream().flatMap(each -> each.held.stream()).filter(conflict).findAny())
                 .isEmpty();

@@ -58,12 +58,10 @@ class StreamsCommandIT {
         for (int qos = 0; qos <= 2; qos++) {
             publisher.publish(type + "/a", "q" + qos, qos);
         }
-        RawClient consumer = broker.v4();
-        consumer.subscribe("$share/g/" + type + "/#", 1);
+        RawClient worker = broker.v4();
+        worker.subscribe("$share/g/" + type + "/#", 1);
 
-        assertThat(consumer.receive(3))
-                .extracting(Received::text)
-                .containsExactly("q0", "q1", "q2");
+        assertThat(worker.receive(3)).extracting(Received::text).containsExactly("q0", "q1", "q2");
         awaitShown(type, "backlog 0");
     }
 
@@ -74,15 +72,15 @@ class StreamsCommandIT {
                 "subscribe jobs g --type key_shared --on-reject dead_letter --dead-letter-topic"
                         + " dead/jobs");
         assertThat(operator.groups("pause g jobs")).contains("paused");
-        RawClient consumer = broker.v5();
-        consumer.subscribe("$share/g/jobs", 1);
+        RawClient worker = broker.v5();
+        worker.subscribe("$share/g/jobs", 1);
         RawClient publisher = broker.v5();
         for (String payload : List.of("first", "second")) {
             publisher.publish(PublishPacket.of("jobs", payload).qos(1, 1).user("key", "k7"));
         }
-        consumer.expectNothingFrom(publisher);
+        worker.expectNothingFrom(publisher);
         operator.groups("resume g jobs");
-        Received first = consumer.delivery();
+        Received first = worker.delivery();
 
         assertThat(first.properties().users())
                 .extracting(each -> each.name() + "=" + each.value())
@@ -103,11 +101,11 @@ class StreamsCommandIT {
                     .isPositive();
         }
 
-        consumer.send(AckPacket.puback(first.packetId()).code(0x80));
-        assertThat(consumer.receive().text()).isEqualTo("second");
+        worker.send(AckPacket.puback(first.packetId()).code(0x80));
+        assertThat(worker.receive().text()).isEqualTo("second");
         assertThat(operator.streams("read jobs-dead --json")).contains("first", "rejected");
         assertThat(operator.groups("dead-letters g jobs --redrive all")).contains("edriven: 1");
-        assertThat(consumer.receive().text()).isEqualTo("first");
+        assertThat(worker.receive().text()).isEqualTo("first");
     }
 
     @ParameterizedTest
@@ -228,7 +226,7 @@ class StreamsCommandIT {
     }
 
     @Test
-    void aMessageThatIsTooLargeWaitsForAConsumerThatTakesIt() {
+    void aMessageThatIsTooLargeWaitsForAWorkerThatTakesIt() {
         operator.streams("create large --topic large");
         operator.streams("subscribe large g --max-retry-delay 100ms");
         RawClient small =
@@ -260,9 +258,9 @@ class StreamsCommandIT {
         assertThat(StreamOperator.rotamq("restore", backup, "--data", restored.toString()).status())
                 .isZero();
         try (TestBroker copy = TestBroker.durable(restored)) {
-            RawClient consumer = copy.v5();
-            consumer.subscribe("$share/g/saved", 1);
-            assertThat(consumer.receive(2)).extracting(Received::text).containsExactly("1", "2");
+            RawClient worker = copy.v5();
+            worker.subscribe("$share/g/saved", 1);
+            assertThat(worker.receive(2)).extracting(Received::text).containsExactly("1", "2");
         }
     }
 }

@@ -66,16 +66,16 @@ class StreamsExampleIT {
         } else if (line.startsWith("kill -9")) {
             broker.kill();
         } else if (line.endsWith("&")) {
-            int before = consumers(operator);
+            int before = workers(operator);
             shell("exec " + local.replace("&", ""));
-            await().atMost(RawClient.PATIENCE).until(() -> consumers(operator) > before);
+            await().atMost(RawClient.PATIENCE).until(() -> workers(operator) > before);
             awaitLines(9);
         } else {
             assertThat(shell(local).waitFor()).isZero();
         }
     }
 
-    private static int consumers(StreamOperator operator) {
+    private static int workers(StreamOperator operator) {
         return operator.attempt("show orders --json")
                 .json()
                 .at("/subscriptions/0/consumers")

@@ -42,8 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Streams with publishers, consumers and operators on three nodes, of which the first was
- * standalone.
+ * Streams with publishers, workers and operators on three nodes, of which the first was standalone.
  */
 @Execution(ExecutionMode.SAME_THREAD)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -93,7 +92,7 @@ class StreamsInClusterIT {
     }
 
     @Test
-    void exclusiveRefusesAConsumerOnAnotherNodeUntilTheFirstIsGone() {
+    void exclusiveRefusesAWorkerOnAnotherNodeUntilTheFirstIsGone() {
         declare("exclusive", 3, "");
         Worker first = join("a", 0, 10).holding(each -> each.sequence() >= 5);
         assertThat(workers.join("refused", nodes.port(1), 10).granted).isEqualTo(0x97);
@@ -107,7 +106,7 @@ class StreamsInClusterIT {
     }
 
     @Test
-    void aStalledSharedConsumerHoldsOnlyItsWindow() {
+    void aStalledSharedWorkerHoldsOnlyItsWindow() {
         declare("shared", 3, "");
         join("a", 0, 50);
         join("b", 1, 50);
@@ -142,7 +141,7 @@ class StreamsInClusterIT {
     }
 
     @Test
-    void keysStayWithTheirConsumerAndMoveOnlyToAJoiner() {
+    void keysStayWithTheirWorkerAndMoveOnlyToAJoiner() {
         declare("key_shared", 4, "");
         Random random = new Random(1);
         range(0, 3)
@@ -150,7 +149,7 @@ class StreamsInClusterIT {
         publish(2 * SCALE, keys(600));
         workers.awaitAcknowledged(1_200 * SCALE);
         Map<String, String> owners = new HashMap<>();
-        workers.seen.forEach(each -> owners.put(each.key(), each.consumer()));
+        workers.seen.forEach(each -> owners.put(each.key(), each.worker()));
 
         Worker joiner = join("joiner", 0, 50);
         publish(1, keys(600));
@@ -160,12 +159,12 @@ class StreamsInClusterIT {
                 .hasSize(1_200 * SCALE + 600)
                 .allMatch(
                         each ->
-                                each.consumer().equals("joiner")
-                                        || each.consumer().equals(owners.get(each.key())));
+                                each.worker().equals("joiner")
+                                        || each.worker().equals(owners.get(each.key())));
     }
 
     @Test
-    void heldKeysWaitForTheirConsumerAndMoveWhenItDies() {
+    void heldKeysWaitForTheirWorkerAndMoveWhenItDies() {
         declare("key_shared", 3, "");
         Worker holder = join("a", 0, 100).holding(each -> each.key().startsWith("k"));
         publish(6, keys(60));
@@ -404,20 +403,20 @@ class StreamsInClusterIT {
         workers = new StreamWorkers("$share/g/" + name + "/#", type);
     }
 
-    /** A status request follows the consumer's announcement to every node. */
+    /** A status request follows the worker's announcement to every node. */
     private Worker join(String id, int node, int window, String... keyFilters) {
         Worker worker = workers.join(id, nodes.port(node), window, keyFilters);
         assertThat(worker.granted).isOne();
-        assertThat(consumers(node)).contains(id);
+        assertThat(workers(node)).contains(id);
         return worker;
     }
 
     private void kill(Worker worker, String id) {
         worker.kill();
-        await().atMost(PATIENCE).until(() -> !consumers(0).contains(id));
+        await().atMost(PATIENCE).until(() -> !workers(0).contains(id));
     }
 
-    private List<String> consumers(int node) {
+    private List<String> workers(int node) {
         return subscription(node).path("consumers").valueStream().map(JsonNode::asString).toList();
     }
 

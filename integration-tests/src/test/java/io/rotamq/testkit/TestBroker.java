@@ -258,7 +258,7 @@ public final class TestBroker implements AutoCloseable {
         Stream.Builder<Roster> rosters = Stream.builder();
         node().forEachGroup(group -> rosters.add(group.roster()));
         return rosters.build()
-                .flatMap(roster -> IntStream.range(0, roster.size()).mapToObj(roster::member))
+                .flatMap(roster -> IntStream.range(0, roster.size()).mapToObj(roster::worker))
                 .map(Candidate::recipient)
                 .anyMatch(each -> each.clientId().equals(clientId) && each.isOnline());
     }

@@ -349,7 +349,7 @@ public final class DeadLetterService {
                 : streams.host().routes().settingsOf(group).retry().deadLetterTopic();
     }
 
-    /** The dead-letter topics of all durable groups, and of the plain ones that have members. */
+    /** The dead-letter topics of all durable groups, and of the plain ones that have workers. */
     private Set<TopicName> topics() {
         Set<TopicName> topics = new HashSet<>();
         List<StreamDefinition> all = streams.catalog().streams();

@@ -95,11 +95,11 @@ public final class FrameDecoder {
 
     private static CreditUpdate update(WireReader in) throws BadFrameException {
         int count = in.count(4);
-        List<CreditUpdate.Credit> members = new ArrayList<>(count);
+        List<CreditUpdate.Credit> workers = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            members.add(new CreditUpdate.Credit(in.text(), in.text(), in.varint(), in.varint32()));
+            workers.add(new CreditUpdate.Credit(in.text(), in.text(), in.varint(), in.varint32()));
         }
-        return new CreditUpdate(members);
+        return new CreditUpdate(workers);
     }
 
     private static RetainedDigest digest(WireReader in) throws BadFrameException {

@@ -104,7 +104,7 @@ public final class FrameEncoder {
     private static void directed(WireWriter out, Directed directed) {
         out.varint(directed.id())
                 .text(directed.group())
-                .text(directed.member())
+                .text(directed.worker())
                 .varint(directed.joined())
                 .varint(directed.view())
                 .flag(directed.held())
@@ -113,9 +113,9 @@ public final class FrameEncoder {
     }
 
     private static void credit(WireWriter out, CreditUpdate update) {
-        out.varint(update.members().size());
-        for (CreditUpdate.Credit free : update.members()) {
-            out.text(free.group()).text(free.member()).varint(free.joined()).varint32(free.free());
+        out.varint(update.workers().size());
+        for (CreditUpdate.Credit free : update.workers()) {
+            out.text(free.group()).text(free.worker()).varint(free.joined()).varint32(free.free());
         }
     }
 

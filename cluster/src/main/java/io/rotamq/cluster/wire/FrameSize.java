@@ -22,7 +22,7 @@ public final class FrameSize {
                     case Frame.NonShared copy -> of(copy.message());
                     case Frame.Directed directed ->
                             directed.group().length()
-                                    + directed.member().length()
+                                    + directed.worker().length()
                                     + of(directed.message());
                     case Frame.Answer answer -> 0;
                     case Frame.Opaque opaque -> opaque.body().length;
@@ -81,8 +81,8 @@ public final class FrameSize {
 
     private static long ofRoom(Frame.CreditUpdate update) {
         long sum = 0;
-        for (Frame.CreditUpdate.Credit free : update.members()) {
-            sum += ELEMENT + free.group().length() + free.member().length();
+        for (Frame.CreditUpdate.Credit free : update.workers()) {
+            sum += ELEMENT + free.group().length() + free.worker().length();
         }
         return sum;
     }

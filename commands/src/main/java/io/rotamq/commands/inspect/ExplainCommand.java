@@ -138,21 +138,21 @@ public final class ExplainCommand extends JsonApiCommand {
         if (group.has("delivery")) {
             line("  if " + client + " is chosen: ", group.path("delivery"));
         }
-        Table members = new Table("", "WORKER", "NODE", "STATUS");
+        Table workers = new Table("", "WORKER", "NODE", "STATUS");
         group.path("candidates")
                 .forEach(
                         each ->
-                                members.add(
+                                workers.add(
                                         "",
                                         each.path("client").asString(""),
                                         each.path("node").asString(""),
                                         each.path("text").asString("")));
         int unlisted = group.path("members").asInt(0) - group.path("candidates").size();
         if (unlisted > 0) {
-            members.add("", "and " + unlisted + " more", "", "");
+            workers.add("", "and " + unlisted + " more", "", "");
         }
         if (!group.path("candidates").isEmpty()) {
-            members.print(context.out());
+            workers.print(context.out());
         }
     }
 

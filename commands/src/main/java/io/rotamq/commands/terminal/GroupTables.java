@@ -107,7 +107,7 @@ public final class GroupTables {
         (allOptions ? options : options.changed()).print(out);
         if (!group.path("members").isEmpty()) {
             out.println();
-            members(group.path("members"), width, out);
+            workers(group.path("members"), width, out);
         }
         if (!group.path("away").isEmpty()) {
             out.println();
@@ -271,7 +271,7 @@ public final class GroupTables {
         facts.add("dropped", dropped(group.path("dropped")));
     }
 
-    private static void members(JsonNode members, WidthOption width, PrintWriter out) {
+    private static void workers(JsonNode workers, WidthOption width, PrintWriter out) {
         Table table =
                 new Table(
                         "WORKER",
@@ -286,22 +286,22 @@ public final class GroupTables {
                         "STATE",
                         "OLDEST JOB",
                         "KEYS");
-        for (JsonNode member : members.values()) {
+        for (JsonNode worker : workers.values()) {
             table.add(
-                    text(member, "client-id"),
-                    text(member, "node"),
-                    connection(member),
-                    text(member, "qos"),
-                    window(member),
-                    text(member, "delivered"),
-                    text(member, "acknowledged"),
-                    text(member, "refused"),
-                    text(member, "redispatched"),
-                    member.path("stuck").asBoolean(false) ? "stuck" : orDash(member.path("state")),
-                    member.path("in-flight").asInt(0) == 0
+                    text(worker, "client-id"),
+                    text(worker, "node"),
+                    connection(worker),
+                    text(worker, "qos"),
+                    window(worker),
+                    text(worker, "delivered"),
+                    text(worker, "acknowledged"),
+                    text(worker, "refused"),
+                    text(worker, "redispatched"),
+                    worker.path("stuck").asBoolean(false) ? "stuck" : orDash(worker.path("state")),
+                    worker.path("in-flight").asInt(0) == 0
                             ? "-"
-                            : Figures.time(member.path("longest-running-seconds")),
-                    keys(member.path("key-filters")));
+                            : Figures.time(worker.path("longest-running-seconds")),
+                    keys(worker.path("key-filters")));
         }
         width.listing()
                 .optional("CONNECTION", "QOS", "DELIVERED", "REDISPATCHED")
@@ -325,23 +325,23 @@ public final class GroupTables {
         return "$share/" + text(group, "share") + "/" + text(group, "filter");
     }
 
-    private static String connection(JsonNode member) {
-        if (member.path("connected").asBoolean(false)) {
-            return text(member, "remote-address");
+    private static String connection(JsonNode worker) {
+        if (worker.path("connected").asBoolean(false)) {
+            return text(worker, "remote-address");
         }
-        return member.path("keeps-turn").asBoolean(false) ? "offline, keeps its turn" : "offline";
+        return worker.path("keeps-turn").asBoolean(false) ? "offline, keeps its turn" : "offline";
     }
 
     private static String orDash(JsonNode value) {
         return value.isNull() ? "-" : value.asString("-");
     }
 
-    private static String window(JsonNode member) {
-        if (!member.has("window")) {
+    private static String window(JsonNode worker) {
+        if (!worker.has("window")) {
             return "-";
         }
-        String used = text(member, "window-used") + "/" + text(member, "window");
-        return member.path("socket-full").asBoolean(false) ? used + " socket full" : used;
+        String used = text(worker, "window-used") + "/" + text(worker, "window");
+        return worker.path("socket-full").asBoolean(false) ? used + " socket full" : used;
     }
 
     static String keys(JsonNode filters) {

@@ -60,16 +60,16 @@ public final class DeadLetterProblems {
                 .toList();
     }
 
-    /** The same for a durable group, whose members may give jobs up themselves. */
+    /** The same for a durable group, whose workers may give jobs up themselves. */
     public static List<String> warnings(SubscriptionStatus status) {
         return settlesOnlyExplicitly(status) ? List.of() : warnings(status.definition().options());
     }
 
-    /** Whether the group requires explicit settlement, or has members and all of them use it. */
+    /** Whether the group requires explicit settlement, or has workers and all of them use it. */
     public static boolean settlesOnlyExplicitly(SubscriptionStatus status) {
-        List<JobStatus.ConsumerJobs> members = status.jobs().consumers();
+        List<JobStatus.WorkerJobs> workers = status.jobs().workerJobs();
         return status.definition().get(GroupOption.SETTLE) == Settle.EXPLICIT
-                || (!members.isEmpty()
-                        && members.stream().allMatch(JobStatus.ConsumerJobs::explicit));
+                || (!workers.isEmpty()
+                        && workers.stream().allMatch(JobStatus.WorkerJobs::explicit));
     }
 }

@@ -8,7 +8,7 @@ import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.config.parser.Glob;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import java.nio.file.Path;
@@ -67,7 +67,7 @@ class RuntimeRulesTest {
         GroupSettings settings = rules.settingsOf("ab", "t");
         assertThat(settings.choice().strategy()).isEqualTo(StrategyName.STICKY);
         assertThat(settings.retry().maximumAttempts()).isEqualTo(5);
-        assertThat(settings.offlineMembers()).isEqualTo(OfflineMembers.KEEP);
+        assertThat(settings.offlineWorkers()).isEqualTo(OfflineWorkers.KEEP);
         assertThat(rules.enabled("ab", "t")).isFalse();
     }
 
@@ -86,12 +86,12 @@ class RuntimeRulesTest {
         merge(Map.of("share", "a*", "strategy", "failover"));
         GroupSettings merged = rules.settingsOf("ab", "t");
         assertThat(merged.choice().strategy()).isEqualTo(StrategyName.FAILOVER);
-        assertThat(merged.maximumMembers()).isEqualTo(3);
+        assertThat(merged.maximumWorkers()).isEqualTo(3);
 
         set(Map.of("share", "a*", "strategy", "local"));
         GroupSettings replaced = rules.settingsOf("ab", "t");
         assertThat(replaced.choice().strategy()).isEqualTo(StrategyName.LOCAL);
-        assertThat(replaced.maximumMembers()).isEqualTo(1_000_000);
+        assertThat(replaced.maximumWorkers()).isEqualTo(1_000_000);
         assertThat(rules.runtime()).hasSize(1);
     }
 
@@ -101,7 +101,7 @@ class RuntimeRulesTest {
 
         assertThat(strategy("b", "t")).isEqualTo(StrategyName.HASH_TOPIC);
         assertThat(strategy("ab", "t")).isEqualTo(StrategyName.HASH_TOPIC);
-        assertThat(rules.settingsOf("ab", "t").offlineMembers()).isEqualTo(OfflineMembers.KEEP);
+        assertThat(rules.settingsOf("ab", "t").offlineWorkers()).isEqualTo(OfflineWorkers.KEEP);
         assertThat(rules.settingsOf("ab", "t").rule())
                 .isEqualTo("sharing.rules[1] (share a*, filter *)");
         assertThat(rules.defaults().rule()).isEqualTo("default, changed while running");
@@ -188,7 +188,7 @@ class RuntimeRulesTest {
 
         assertThat(strategy("mine", "t")).isEqualTo(StrategyName.LOCAL);
         assertThat(strategy("s7", "t")).isEqualTo(StrategyName.FAILOVER);
-        assertThat(rules.settingsOf("s7", "t").maximumMembers()).isEqualTo(3);
+        assertThat(rules.settingsOf("s7", "t").maximumWorkers()).isEqualTo(3);
         assertThat(rules.runtime()).hasSize(1_002);
         assertThat(rules.runtime().getFirst().share()).isEqualTo(new Glob("s*"));
     }

@@ -9,7 +9,7 @@ import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.InitialPick;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.RoutingKey;
@@ -50,16 +50,16 @@ class SharingRulesTest {
                         """);
 
         GroupSettings first = sharing.settingsOf("workers", "factory/+/temperature");
-        assertThat(first.offlineMembers()).isEqualTo(OfflineMembers.KEEP);
+        assertThat(first.offlineWorkers()).isEqualTo(OfflineWorkers.KEEP);
         assertThat(first.backlog().maximumMessages()).isEqualTo(10);
         assertThat(first.choice().strategy()).isEqualTo(StrategyName.RANDOM);
         GroupSettings second = sharing.settingsOf("workers", "office/#");
-        assertThat(second.offlineMembers()).isEqualTo(OfflineMembers.SKIP);
+        assertThat(second.offlineWorkers()).isEqualTo(OfflineWorkers.SKIP);
         assertThat(second.backlog().maximumMessages()).isEqualTo(20);
         assertThat(second.backlog().overflow()).isEqualTo(Overflow.REJECT_NEW);
         assertThat(second.choice().strategy()).isEqualTo(StrategyName.KEY_SHARED);
         assertThat(second.choice().key()).isEqualTo(new RoutingKey.TopicLevel(2));
-        assertThat(second.maximumMembers()).isEqualTo(3);
+        assertThat(second.maximumWorkers()).isEqualTo(3);
     }
 
     @Test

@@ -12,7 +12,7 @@ import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.retained.RetainedWriter;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupOwner;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.strategy.Roster;
@@ -71,23 +71,23 @@ public final class ShardAdmin {
     }
 
     /**
-     * The backlog of each selected member, by client identifier, in a group that this shard owns.
+     * The backlog of each selected worker, by client identifier, in a group that this shard owns.
      */
     public void backlogs(Group group, Set<String> clientIds, Consumer<Map<String, Long>> then) {
         Roster roster = group.roster();
-        List<Member> members =
+        List<Worker> workers =
                 IntStream.range(0, roster.size())
-                        .mapToObj(i -> Member.of(roster.member(i)))
-                        .filter(member -> clientIds.contains(member.recipient().clientId()))
+                        .mapToObj(i -> Worker.of(roster.worker(i)))
+                        .filter(worker -> clientIds.contains(worker.recipient().clientId()))
                         .toList();
         loop.execute(
                 () ->
                         then.accept(
-                                members.stream()
+                                workers.stream()
                                         .collect(
                                                 Collectors.toMap(
-                                                        member -> member.recipient().clientId(),
-                                                        Member::backlog,
+                                                        worker -> worker.recipient().clientId(),
+                                                        Worker::backlog,
                                                         Long::sum))));
     }
 

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 
 /**
  * Disconnects the clients of one shard in steps, whose pace the caller sets. A worker, which is any
- * member of a group, first gets no further jobs and time to finish those that it has. Wills and
+ * worker of a group, first gets no further jobs and time to finish those that it has. Wills and
  * sessions are treated as when a connection is lost. Callable from any thread; the state and the
  * callbacks belong to the shard.
  *
@@ -141,7 +141,7 @@ public final class ShardDrain {
     }
 
     static boolean isWorker(Session session) {
-        return session.subscriptions().stream().anyMatch(each -> each.member() != null);
+        return session.subscriptions().stream().anyMatch(each -> each.worker() != null);
     }
 
     /** False if it has left since the scan. */

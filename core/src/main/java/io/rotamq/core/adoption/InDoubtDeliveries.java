@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 
 /**
  * QoS 2 messages of groups whose sender or receiver crashed before the answer. The receiver's
- * stored receipts decide whether another member may get them [MQTT-4.8.2-5]. Any thread.
+ * stored receipts decide whether another worker may get them [MQTT-4.8.2-5]. Any thread.
  */
 public final class InDoubtDeliveries {
     private final Channels channels;

@@ -99,7 +99,7 @@ public final class MemoryBudget {
         return used.get() - limit > limit - limit / 4;
     }
 
-    /** Whether more than half is used. Below that no consumer is near its {@link #quota}. */
+    /** Whether more than half is used. Below that no subscriber is near its {@link #quota}. */
     public boolean isUnderPressure() {
         return used.get() > limit / 2;
     }
@@ -107,7 +107,7 @@ public final class MemoryBudget {
     /**
      * How many bytes one group or session may hold now: three quarters of what the others leave, so
      * that some always stays free (dynamic thresholds, as in shared-memory switches). The last
-     * eighth of the budget is reserved for consumers that are online.
+     * eighth of the budget is reserved for subscribers that are online.
      *
      * @param held bytes that it holds already
      */

@@ -3,9 +3,9 @@ package io.rotamq.core.choice;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The choices that the members of one group carry. Changed under the group's monitor. */
+/** The choices that the workers of one group carry. Changed under the group's monitor. */
 public final class CarriedChoices {
-    /** Null while no member has carried one. */
+    /** Null while no worker has carried one. */
     private @Nullable TreeMap<ClientChoice, Integer> carriers;
 
     private volatile @Nullable ClientChoice latest;
@@ -15,17 +15,17 @@ public final class CarriedChoices {
         return latest;
     }
 
-    public void add(JoinTerms member) {
-        count(member, 1);
+    public void add(JoinTerms worker) {
+        count(worker, 1);
     }
 
-    public void remove(JoinTerms member) {
-        count(member, -1);
+    public void remove(JoinTerms worker) {
+        count(worker, -1);
     }
 
-    private void count(JoinTerms member, int change) {
-        ClientChoice choice = member.choice();
-        if (choice == null || member.tentative()) {
+    private void count(JoinTerms worker, int change) {
+        ClientChoice choice = worker.choice();
+        if (choice == null || worker.tentative()) {
             return;
         }
         if (carriers == null) {

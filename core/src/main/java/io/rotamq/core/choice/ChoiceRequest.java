@@ -11,7 +11,7 @@ public sealed interface ChoiceRequest {
     String TYPE = "subscription-type";
     String KEY = "subscription-key";
 
-    /** The key goes into the record of every member, in the store and in the registry. */
+    /** The key goes into the record of every worker, in the store and in the registry. */
     int MAX_KEY_LENGTH = 256;
 
     /** The client takes the group as it is. */
@@ -24,7 +24,7 @@ public sealed interface ChoiceRequest {
      *
      * @param key null for any
      */
-    record Asked(ConsumerType type, @Nullable RoutingKey key) implements ChoiceRequest {
+    record Asked(ChosenType type, @Nullable RoutingKey key) implements ChoiceRequest {
         public boolean isMetBy(GroupSettings settings) {
             return isTypeMetBy(settings) && (key == null || key.equals(settings.choice().key()));
         }
@@ -44,15 +44,15 @@ public sealed interface ChoiceRequest {
         if (types.size() > 1 || keys.size() > 1) {
             return new Invalid((types.size() > 1 ? TYPE : KEY) + " has several values");
         }
-        ConsumerType type =
-                types.isEmpty() ? ConsumerType.KEY_SHARED : ConsumerType.parse(types.getFirst());
+        ChosenType type =
+                types.isEmpty() ? ChosenType.KEY_SHARED : ChosenType.parse(types.getFirst());
         if (type == null) {
             return new Invalid(TYPE + " must be exclusive, shared, failover or key_shared");
         }
         return keys.isEmpty() ? new Asked(type, null) : withKey(type, keys.getFirst());
     }
 
-    private static ChoiceRequest withKey(ConsumerType type, String text) {
+    private static ChoiceRequest withKey(ChosenType type, String text) {
         if (text.length() > MAX_KEY_LENGTH) {
             return new Invalid(KEY + " is longer than " + MAX_KEY_LENGTH + " characters");
         }
@@ -60,7 +60,7 @@ public sealed interface ChoiceRequest {
         if (key == null) {
             return new Invalid(KEY + " must be one of " + RoutingKeyText.ALLOWED);
         }
-        return type == ConsumerType.KEY_SHARED
+        return type == ChosenType.KEY_SHARED
                 ? new Asked(type, key)
                 : new Invalid(KEY + " needs the type key_shared, not " + type.label());
     }

@@ -5,14 +5,14 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The type and key that a consumer has chosen for a plain group. Every later member carries a copy,
- * so the choice is stored, announced and migrated with the members, and lasts as long as they do.
+ * The type and key that a worker has chosen for a plain group. Every later worker carries a copy,
+ * so the choice is stored, announced and migrated with the workers, and lasts as long as they do.
  *
  * @param key null if the operator's applies
- * @param chosenAt in epoch milliseconds; if members carry different choices, the latest holds
+ * @param chosenAt in epoch milliseconds; if workers carry different choices, the latest holds
  */
 public record ClientChoice(
-        ConsumerType type, @Nullable RoutingKey key, long chosenAt, String clientId) {
+        ChosenType type, @Nullable RoutingKey key, long chosenAt, String clientId) {
 
     /** A total order, so that all nodes agree. */
     static final Comparator<ClientChoice> BY_AGE =
@@ -22,7 +22,7 @@ public record ClientChoice(
     public static @Nullable ClientChoice parse(String text) {
         // No MQTT string contains NUL.
         String[] fields = text.split("\0", -1);
-        ConsumerType type = fields.length < 4 ? null : ConsumerType.parse(fields[0]);
+        ChosenType type = fields.length < 4 ? null : ChosenType.parse(fields[0]);
         return type == null || !fields[2].matches("[0-9]{1,18}")
                 ? null
                 : new ClientChoice(

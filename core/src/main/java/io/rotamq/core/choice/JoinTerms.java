@@ -3,10 +3,10 @@ package io.rotamq.core.choice;
 import org.jspecify.annotations.Nullable;
 
 /**
- * On which terms a session is a member of a group.
+ * On which terms a session is a worker of a group.
  *
- * @param choice the group's; null if no consumer has made one
- * @param tentative whether it may yet lose a race against a consumer on another node. Until that is
+ * @param choice the group's; null if no worker has made one
+ * @param tentative whether it may yet lose a race against a worker on another node. Until that is
  *     decided it gets no messages, takes no place, and its choice has no effect
  */
 public record JoinTerms(@Nullable ClientChoice choice, boolean tentative) {

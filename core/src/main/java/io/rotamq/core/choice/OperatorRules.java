@@ -8,7 +8,7 @@ import io.rotamq.core.port.SharingSettings.GroupRules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operator's rules for one group, and what they leave to consumers: an option that a rule names
+ * The operator's rules for one group, and what they leave to workers: an option that a rule names
  * wins over their choice, which wins over the default.
  */
 public record OperatorRules(GroupRules rules, String shareName, String filter) {
@@ -27,9 +27,9 @@ public record OperatorRules(GroupRules rules, String shareName, String filter) {
         return new GroupSettings(
                 base.rule(),
                 new GroupSettings.Choice(strategy, base.choice().initialPick(), key),
-                base.offlineMembers(),
+                base.offlineWorkers(),
                 base.backlog(),
-                base.maximumMembers(),
+                base.maximumWorkers(),
                 base.options().with(GroupOption.STRATEGY, strategy).with(GroupOption.KEY, key));
     }
 
@@ -39,7 +39,7 @@ public record OperatorRules(GroupRules rules, String shareName, String filter) {
     public ClientChoice choose(ChoiceRequest.Asked asked, long time, String clientId) {
         RoutingKey key = asked.key();
         if (key == null
-                && asked.type() == ConsumerType.KEY_SHARED
+                && asked.type() == ChosenType.KEY_SHARED
                 && !names(GroupOption.STRATEGY)
                 && !names(GroupOption.KEY)
                 && settings(null).options().isDefault(GroupOption.KEY)) {

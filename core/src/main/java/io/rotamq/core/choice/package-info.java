@@ -1,4 +1,4 @@
-/** The type and key that consumers choose for a plain group, and how they combine with rules. */
+/** The type and key that workers choose for a plain group, and how they combine with rules. */
 @NullMarked
 package io.rotamq.core.choice;
 

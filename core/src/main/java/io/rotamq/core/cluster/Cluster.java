@@ -8,7 +8,7 @@ import io.rotamq.core.cluster.membership.Membership;
 import io.rotamq.core.cluster.membership.MembershipIndex;
 import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.cluster.membership.Peers;
-import io.rotamq.core.cluster.membership.PlaceholderMembers;
+import io.rotamq.core.cluster.membership.PlaceholderWorkers;
 import io.rotamq.core.cluster.membership.RemoteRoutes;
 import io.rotamq.core.cluster.ownership.KeyQueueOwnership;
 import io.rotamq.core.cluster.transfer.KnownNodes;
@@ -72,8 +72,8 @@ public final class Cluster {
         this.remoteRoutes =
                 new RemoteRoutes(node, peers, ports.link(), persistentRoutes, this::peerLost);
         long grace = ports.settings().peerWait();
-        PlaceholderMembers placeholders =
-                new PlaceholderMembers(node, ports.registry(), grace, this::sessionExists);
+        PlaceholderWorkers placeholders =
+                new PlaceholderWorkers(node, ports.registry(), grace, this::sessionExists);
         this.index =
                 new MembershipIndex(
                         ports.node(),
@@ -160,7 +160,7 @@ public final class Cluster {
         return membership;
     }
 
-    /** A test, for the first shard, of whether the routes, members and streams are registered. */
+    /** A test, for the first shard, of whether the routes, workers and streams are registered. */
     public BooleanSupplier confirmation() {
         BooleanSupplier announced = announcer.confirmation();
         return () -> announced.getAsBoolean() && watcher.streamListener.isRestored();
@@ -279,7 +279,7 @@ public final class Cluster {
                                 peer.isReachable(),
                                 peer.isSilent(),
                                 peer.lacksSlot(),
-                                peer.members().size()));
+                                peer.workers().size()));
             }
         }
         others.sort(Comparator.comparing(PeerSnapshot::node));
@@ -349,10 +349,10 @@ public final class Cluster {
         node.execute(group.owner(), () -> shard.keyQueues().manage(group));
     }
 
-    private boolean sessionExists(RegistryKey.OfMember member) {
+    private boolean sessionExists(RegistryKey.OfWorker worker) {
         OwnerListener owners = watcher.ownerListener;
-        return replicated.contains(member.node())
-                || (owners != null && member.node().equals(owners.ownerNode(member.clientId())));
+        return replicated.contains(worker.node())
+                || (owners != null && worker.node().equals(owners.ownerNode(worker.clientId())));
     }
 
     /** Nothing waits for that node any more, if it is dead. */

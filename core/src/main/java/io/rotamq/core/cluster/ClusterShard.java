@@ -25,7 +25,7 @@ import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
@@ -162,25 +162,25 @@ public final class ClusterShard {
         shard.afterCommit(-1, action);
     }
 
-    /** Sends a message to a group member on another node. */
+    /** Sends a message to a worker on another node. */
     public void deliver(
-            Member member,
+            Worker worker,
             Grant grant,
             Message message,
             long epoch,
             @Nullable KeyLock lock,
             @Nullable MessageRef ref) {
-        deliveries.send(member, grant, message, epoch, lock, ref);
+        deliveries.send(worker, grant, message, epoch, lock, ref);
     }
 
-    /** Releases an unused credit that was claimed for a member on another node. */
-    public void unclaim(Member member, long epoch) {
-        RemoteSession session = (RemoteSession) member.recipient();
+    /** Releases an unused credit that was claimed for a worker on another node. */
+    public void unclaim(Worker worker, long epoch) {
+        RemoteSession session = (RemoteSession) worker.recipient();
         Effect effect = session.returned(epoch);
         if (effect == Effect.DRAINED) {
-            shard.resumeDispatch(member.group());
-        } else if (effect == Effect.CREDIT && member.group().pending() > 0) {
-            shard.requestDispatch(member);
+            shard.resumeDispatch(worker.group());
+        } else if (effect == Effect.CREDIT && worker.group().pending() > 0) {
+            shard.requestDispatch(worker);
         }
     }
 

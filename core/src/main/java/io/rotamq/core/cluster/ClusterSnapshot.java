@@ -31,7 +31,7 @@ public record ClusterSnapshot(
      * @param silent whether it missed an answer time-out and has sent nothing since
      * @param beyond whether it exceeds the limit on peers, so that its non-shared subscribers get
      *     no messages from this node
-     * @param members the number of its group members
+     * @param members the number of its workers
      */
     public record PeerSnapshot(
             String node,

@@ -56,7 +56,7 @@ final class FrameDispatcher implements Link.Listener {
             case Frame.NonShared copy -> dispatch(peer, copy);
             case Frame.Answer answer -> answered(peer, answer);
             case Frame.CreditUpdate update ->
-                    remoteRoutes.updateCredit(peer, update.members(), peer.nextSequence());
+                    remoteRoutes.updateCredit(peer, update.workers(), peer.nextSequence());
             case Frame.KeyQueueMessage keyed -> dispatch(peer, keyed);
             case Frame.KeyReleased release ->
                     onGroupShard(
@@ -169,7 +169,7 @@ final class FrameDispatcher implements Link.Listener {
     }
 
     private void dispatch(Peer peer, Frame.Directed frame) {
-        int shard = node.shardOf(frame.member());
+        int shard = node.shardOf(frame.worker());
         if (!isNew(peer, frame.id(), frame.message())) {
             return;
         }

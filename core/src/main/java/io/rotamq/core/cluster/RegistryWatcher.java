@@ -13,7 +13,7 @@ import io.rotamq.core.registry.Registry.Change;
 import io.rotamq.core.registry.Registry.Entry;
 import io.rotamq.core.registry.RegistryAnnouncer;
 import io.rotamq.core.registry.RegistryKey;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -86,7 +86,7 @@ final class RegistryWatcher implements Registry.Watcher {
                 own.add(entry);
             }
         }
-        announcer.snapshot(own, revision).forEach(RemoteRoutes::memberAgeChanged);
+        announcer.snapshot(own, revision).forEach(RemoteRoutes::workerAgeChanged);
         if (ownerListener != null) {
             boolean missedWipe = !hasSnapshot && completeness().own() != Level.COMPLETE;
 
@@ -184,9 +184,9 @@ final class RegistryWatcher implements Registry.Watcher {
             } else if (change instanceof Change.Written(Entry entry)
                     && membership.self().equals(node)) {
                 noteRegistration(entry);
-                Member member = announcer.observed(entry);
-                if (member != null) {
-                    RemoteRoutes.memberAgeChanged(member);
+                Worker worker = announcer.observed(entry);
+                if (worker != null) {
+                    RemoteRoutes.workerAgeChanged(worker);
                 }
             }
         }

@@ -17,7 +17,7 @@ import java.util.Queue;
 
 /**
  * Lets an answer wait until every live node has applied a revision of the registry. Each node
- * reports its revision to a peer as soon as it has applied routes or members of that peer, and
+ * reports its revision to a peer as soon as it has applied routes or workers of that peer, and
  * otherwise on a tick. A node that is unreachable, or has let a wait time out, is not waited for
  * until it has caught up.
  *
@@ -126,7 +126,7 @@ public final class RevisionBarrier {
         }
     }
 
-    /** Until a peer is reachable from all shards, its members get no messages from here. */
+    /** Until a peer is reachable from all shards, its workers get no messages from here. */
     private boolean isReportDue(Peer peer, long revision) {
         return takesPart(peer) && peer.isReachable() && progress(peer.name()).reported != revision;
     }

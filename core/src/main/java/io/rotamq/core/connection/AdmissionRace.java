@@ -9,7 +9,7 @@ import io.rotamq.core.connection.GroupAdmission.Refused;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.loop.Timers.Timer;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Settles the joins of one SUBSCRIBE that may race with joins on other nodes. Once the watch has
- * shown a member's own record, this node knows every member that registered earlier. It waits for
+ * shown a worker's own record, this node knows every worker that registered earlier. It waits for
  * those that are still tentative, and then {@link GroupAdmission} decides as on a single node. So
  * the registry's order picks one winner, and a loser gets no message. Owned by the client's shard.
  *
- * <p>A lock in etcd would save the second write, but every first member would have to take it, and
+ * <p>A lock in etcd would save the second write, but every first worker would have to take it, and
  * none could join while etcd is down.
  */
 final class AdmissionRace {
@@ -32,7 +32,7 @@ final class AdmissionRace {
                     ReasonCode.QUOTA_EXCEEDED,
                     "the cluster has not confirmed that no other worker came first; try again");
 
-    private record PendingJoin(int position, JoinRequest request, Member member) {}
+    private record PendingJoin(int position, JoinRequest request, Worker worker) {}
 
     private final EventLoop loop;
     private final GroupAdmission admission;
@@ -49,9 +49,9 @@ final class AdmissionRace {
         this.session = session;
     }
 
-    /** Adds the member that the filter at this position of the SUBSCRIBE has made. */
-    void enter(int position, JoinRequest request, Member member) {
-        undecided.add(new PendingJoin(position, request, member));
+    /** Adds the worker that the filter at this position of the SUBSCRIBE has made. */
+    void enter(int position, JoinRequest request, Worker worker) {
+        undecided.add(new PendingJoin(position, request, worker));
     }
 
     boolean isEmpty() {
@@ -63,7 +63,7 @@ final class AdmissionRace {
         return refusals;
     }
 
-    /** Call once the registry has confirmed the members' records. */
+    /** Call once the registry has confirmed the workers' records. */
     void settle(Cluster cluster, Runnable then) {
         whenDecided = then;
         registered = cluster.announcedRevision();
@@ -71,10 +71,10 @@ final class AdmissionRace {
         check(cluster.membership());
     }
 
-    /** Without the registry, a tentative member is refused and any other stays. */
+    /** Without the registry, a tentative worker is refused and any other stays. */
     void giveUp() {
         for (PendingJoin join : undecided) {
-            if (join.member().isTentative()) {
+            if (join.worker().isTentative()) {
                 refuse(join, UNCONFIRMED);
             }
         }
@@ -102,18 +102,18 @@ final class AdmissionRace {
 
     /** False if it is too early. */
     private boolean decide(PendingJoin join, Membership view) {
-        Member member = join.member();
-        if (member.hasLeft()) {
-            if (member.isTentative()) {
+        Worker worker = join.worker();
+        if (worker.hasLeft()) {
+            if (worker.isTentative()) {
                 refusals.put(join.position(), UNCONFIRMED);
             }
             return true;
         }
-        if (!view.hasApplied(registered) || (member.isTentative() && member.joined() == 0)) {
-            return view.isOutdated() && !member.isTentative();
+        if (!view.hasApplied(registered) || (worker.isTentative() && worker.joined() == 0)) {
+            return view.isOutdated() && !worker.isTentative();
         }
 
-        switch (admission.settle(join.request(), member)) {
+        switch (admission.settle(join.request(), worker)) {
             case null -> {
                 return false;
             }
@@ -128,7 +128,7 @@ final class AdmissionRace {
 
     private void refuse(PendingJoin join, Refused refusal) {
         refusals.put(join.position(), refusal);
-        if (!join.member().hasLeft()) {
+        if (!join.worker().hasLeft()) {
             session.subscriptionEditor().unsubscribe(join.request().filter());
         }
     }

@@ -114,7 +114,7 @@ public final class ClientConnection implements AttachedClient {
         }
     }
 
-    /** Whether the session's window, or that of one of its group members, is used up. */
+    /** Whether the session's window, or that of one of its workers, is used up. */
     public boolean isSendWindowFull() {
         return state != null && state.isSendWindowFull();
     }

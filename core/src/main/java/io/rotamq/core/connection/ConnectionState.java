@@ -5,7 +5,7 @@ import io.rotamq.core.port.Identity;
 import io.rotamq.core.presence.PresentConnection;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ProtocolVersion;
@@ -52,15 +52,15 @@ final class ConnectionState {
 
     boolean isSendWindowFull() {
         for (Subscription subscription : session().subscriptions()) {
-            Member member = subscription.member();
-            if (member != null && member.limit().credit() == 0) {
+            Worker worker = subscription.worker();
+            if (worker != null && worker.limit().credit() == 0) {
                 return true;
             }
         }
         return session().window().free() <= 0;
     }
 
-    /** Only then may reading be paused: a consumer's acknowledgements must get through. */
+    /** Only then may reading be paused: a subscriber's acknowledgements must get through. */
     boolean onlyPublishes() {
         Session session = session();
         return session.subscriptions().isEmpty()

@@ -12,7 +12,7 @@ import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -22,17 +22,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a session may join a group, and with which type and key, from the members that
+ * Decides whether a session may join a group, and with which type and key, from the workers that
  * this node knows. Call it under {@link Routes#withAdmissionLock}. {@link AdmissionRace} asks again
  * once this node knows all who joined earlier. The registry's thread does not take that lock, so
- * members of other nodes can change during a call.
+ * workers of other nodes can change during a call.
  */
 record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) {
     private static final String OCCUPIED = "the group is exclusive and has its worker";
     private static final String NEEDS_ACKNOWLEDGEMENTS =
             "the group keeps order by acknowledgements (key_shared): subscribe with QoS 1 or 2";
 
-    /** The kind of the group. A stream has checked the request of its consumers. */
+    /** The kind of the group. A stream has checked the request of its workers. */
     enum Kind {
         PLAIN,
         DURABLE,
@@ -51,8 +51,8 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
     record Refused(ReasonCode code, String reason) implements Decision {}
 
     /**
-     * @param first whether it finds no other member, so that it decides what the group is
-     * @param contested whether a member that joins elsewhere at the same time could rule it out
+     * @param first whether it finds no other worker, so that it decides what the group is
+     * @param contested whether a worker that joins elsewhere at the same time could rule it out
      */
     record Accepted(@Nullable ClientChoice choice, boolean first, boolean contested)
             implements Decision {
@@ -62,14 +62,14 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
     }
 
     /**
-     * @param subscribed whether the session is a confirmed member already
+     * @param subscribed whether the session is a confirmed worker already
      */
     Decision decide(JoinRequest request, boolean subscribed) {
         Group group = routes.group(request.filter());
         while (true) {
             ClientChoice choice = choiceOf(group);
             Decision decision = decide(request, subscribed, group, choice);
-            // Otherwise the members that it has read may not belong to that choice.
+            // Otherwise the workers that it has read may not belong to that choice.
             if (Objects.equals(choice, choiceOf(group))) {
                 return decision;
             }
@@ -77,7 +77,7 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
     }
 
     private static @Nullable ClientChoice choiceOf(@Nullable Group group) {
-        return group == null ? null : group.members().choice();
+        return group == null ? null : group.workers().choice();
     }
 
     private Decision decide(
@@ -87,11 +87,11 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
             @Nullable ClientChoice carried) {
         ClientChoice choice = carried;
         OperatorRules rules = routes.rulesOf(request.filter());
-        boolean first = !hasOther(request, group, member -> !member.isVacant());
+        boolean first = !hasOther(request, group, worker -> !worker.isVacant());
         boolean chooses = false;
         if (request.kind() == Kind.PLAIN
                 && request.request() instanceof ChoiceRequest.Asked asked) {
-            // A member from before consumers could choose repeats its request, now with effect.
+            // A worker from before workers could choose repeats its request, now with effect.
             chooses = subscribed ? choice == null : first;
             ClientChoice wanted = chooses ? choose(asked, rules, choice, request) : choice;
             String refusal = refusal(asked, rules, wanted);
@@ -111,15 +111,15 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
         if (exclusive && newlyLimited && isOccupied(request, group, settings)) {
             return new Refused(
                     ReasonCode.QUOTA_EXCEEDED,
-                    settings.maximumMembers() == 1
+                    settings.maximumWorkers() == 1
                             ? "the group has as many workers as it may: 1"
                             : OCCUPIED);
         }
         return new Accepted(choice, first, cluster != null && (chooses || exclusive));
     }
 
-    /** Decides again for a member that has joined; null while an earlier one could rule it out. */
-    @Nullable Decision settle(JoinRequest request, Member own) {
+    /** Decides again for a worker that has joined; null while an earlier one could rule it out. */
+    @Nullable Decision settle(JoinRequest request, Worker own) {
         // In this order: a rival that is confirmed between the two must count in one of them.
         boolean rivalled = hasEarlierRival(request, own);
         Decision decision = decide(request, false);
@@ -130,9 +130,9 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
                 : decision;
     }
 
-    /** Whether another member, which registered earlier, still awaits its decision. */
-    private static boolean hasEarlierRival(JoinRequest request, Member own) {
-        return hasMember(
+    /** Whether another worker, which registered earlier, still awaits its decision. */
+    private static boolean hasEarlierRival(JoinRequest request, Worker own) {
+        return hasWorker(
                 own.group(),
                 other ->
                         other.isTentative()
@@ -142,13 +142,13 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
     }
 
     /** Ties within a revision are broken by client identifier, so that all nodes agree. */
-    private static boolean isEarlier(Member other, Member own) {
+    private static boolean isEarlier(Worker other, Worker own) {
         return other.joined() == own.joined()
                 ? other.recipient().clientId().compareTo(own.recipient().clientId()) < 0
                 : own.joined() == 0 || other.joined() < own.joined();
     }
 
-    /** A choice that the group's vacant members carry stays if it will do. */
+    /** A choice that the group's vacant workers carry stays if it will do. */
     private @Nullable ClientChoice choose(
             ChoiceRequest.Asked asked,
             OperatorRules rules,
@@ -162,7 +162,7 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
         return rules.choose(asked, time, request.clientId());
     }
 
-    /** Does not name the client that chose: members need not know each other. */
+    /** Does not name the client that chose: workers need not know each other. */
     private @Nullable String refusal(
             ChoiceRequest.Asked asked, OperatorRules rules, @Nullable ClientChoice choice) {
         GroupSettings settings = rules.settings(choice);
@@ -189,7 +189,7 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
     }
 
     private static boolean isExclusive(Kind kind, GroupSettings settings) {
-        return settings.maximumMembers() == 1
+        return settings.maximumWorkers() == 1
                 || kind == Kind.DURABLE_EXCLUSIVE
                 || (kind == Kind.PLAIN && settings.choice().strategy() == StrategyName.EXCLUSIVE);
     }
@@ -197,27 +197,27 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
     /** An offline session holds a plain group, but not a durable one. */
     private static boolean isOccupied(
             JoinRequest request, @Nullable Group group, GroupSettings settings) {
-        boolean offlineCounts = request.kind() == Kind.PLAIN || settings.maximumMembers() == 1;
+        boolean offlineCounts = request.kind() == Kind.PLAIN || settings.maximumWorkers() == 1;
         return hasOther(
                 request,
                 group,
-                member -> member.takesPlace() && (offlineCounts || member.recipient().isOnline()));
+                worker -> worker.takesPlace() && (offlineCounts || worker.recipient().isOnline()));
     }
 
     /** The same client's session on another node is about to end, and does not count. */
     private static boolean hasOther(
-            JoinRequest request, @Nullable Group group, Predicate<Member> counts) {
-        return hasMember(
+            JoinRequest request, @Nullable Group group, Predicate<Worker> counts) {
+        return hasWorker(
                 group,
-                member ->
-                        !member.recipient().clientId().equals(request.clientId())
-                                && counts.test(member));
+                worker ->
+                        !worker.recipient().clientId().equals(request.clientId())
+                                && counts.test(worker));
     }
 
-    private static boolean hasMember(@Nullable Group group, Predicate<Member> test) {
+    private static boolean hasWorker(@Nullable Group group, Predicate<Worker> test) {
         Roster roster = group == null ? Roster.EMPTY : group.roster();
         for (int i = 0; i < roster.size(); i++) {
-            if (test.test(Member.of(roster.member(i)))) {
+            if (test.test(Worker.of(roster.worker(i)))) {
                 return true;
             }
         }

@@ -91,7 +91,7 @@ final class GroupDescription {
                         order,
                         group.choice().key(),
                         group.retry().maximumAttempts());
-        all.add(new UserProperty("group-offline-members", label(group.offlineMembers())));
+        all.add(new UserProperty("group-offline-members", label(group.offlineWorkers())));
         return all;
     }
 

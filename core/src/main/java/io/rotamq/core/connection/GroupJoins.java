@@ -11,7 +11,7 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.SubscribeResult;
 import io.rotamq.core.session.Subscription;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.stream.StreamSubscribe;
 import io.rotamq.core.stream.StreamSubscribe.Admission;
@@ -112,7 +112,7 @@ final class GroupJoins {
 
     private Answer join(int position, JoinRequest request) {
         SubscriptionFilter filter = request.filter();
-        Member before = member(filter);
+        Worker before = worker(filter);
         boolean subscribed = before != null && !before.isTentative();
         Decision decision = admission.decide(request, subscribed);
         if (decision instanceof Refused(var code, var reason)) {
@@ -139,7 +139,7 @@ final class GroupJoins {
                 if (admission.cluster() != null
                         && !subscribed
                         && (accepted.first() || accepted.contested())) {
-                    race.enter(position, request, Objects.requireNonNull(member(filter)));
+                    race.enter(position, request, Objects.requireNonNull(worker(filter)));
                 }
                 yield Answer.granted(request.qos());
             }
@@ -148,12 +148,12 @@ final class GroupJoins {
                     new Answer(
                             ReasonCode.QUOTA_EXCEEDED,
                             "the group has as many workers as it may: "
-                                    + admission.routes().settingsOf(filter).maximumMembers());
+                                    + admission.routes().settingsOf(filter).maximumWorkers());
         };
     }
 
-    private @Nullable Member member(SubscriptionFilter filter) {
+    private @Nullable Worker worker(SubscriptionFilter filter) {
         Subscription subscription = session.subscription(filter);
-        return subscription == null ? null : subscription.member();
+        return subscription == null ? null : subscription.worker();
     }
 }

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the SUBSCRIBE by which a worker finds a durable group by its share name, and a member
+ * Answers the SUBSCRIBE by which a worker finds a durable group by its share name, and a worker
  * learns its backlog. It makes no subscription. Used on the client's shard.
  *
  * <p>So workers need no admin port, and at another broker the request is a harmless subscription.

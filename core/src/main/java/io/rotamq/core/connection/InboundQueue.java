@@ -234,7 +234,7 @@ final class InboundQueue {
         }
     }
 
-    /** A publisher goes on at its rate; a consumer must not keep its deliveries for that long. */
+    /** A publisher goes on at its rate; a subscriber must not keep its deliveries for that long. */
     void inputEnded() {
         if (slowed) {
             inputEnded = true;

@@ -89,7 +89,7 @@ record SubscribeChecks(EventLoop loop, Routes routes) {
                     ReasonCode.QUOTA_EXCEEDED,
                     "the session has its maximum of " + maximum + " subscriptions");
         }
-        // A consumer that subscribes again at every connect must be able to empty the disk.
+        // A subscriber that subscribes again at every connect must be able to empty the disk.
         if (session.subscription(filter) == null
                 && session.isDurable()
                 && !loop.storage().canStore()) {

@@ -8,8 +8,8 @@ import io.rotamq.core.port.Store.Kind;
  *
  * @param group as {@code $share/...}
  * @param message the message's id
- * @param maybeSent whether it may have been sent at QoS 2 to a member whose session is not stored;
- *     no other member may then get it
+ * @param maybeSent whether it may have been sent at QoS 2 to a worker whose session is not stored;
+ *     no other worker may then get it
  * @param due when its delay ends, by the wall clock; 0 if it has none
  * @param failures its failed attempts; stored only with a delay
  */

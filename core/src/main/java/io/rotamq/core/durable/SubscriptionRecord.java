@@ -13,7 +13,7 @@ import java.util.List;
  *
  * @param identifier the Subscription Identifier; 0 for none
  * @param generation of the latest SUBSCRIBE
- * @param since the generation of the first SUBSCRIBE, which orders the members of a group
+ * @param since the generation of the first SUBSCRIBE, which orders the workers of a group
  * @param keys globs of the routing keys that it accepts; empty for all keys
  */
 public record SubscriptionRecord(

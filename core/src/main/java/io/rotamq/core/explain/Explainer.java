@@ -65,7 +65,7 @@ public final class Explainer {
         return settings.protocol().maximumQos();
     }
 
-    /** The matching groups that have a member on any node. */
+    /** The matching groups that have a worker on any node. */
     public List<Group> groups(TopicName topic) {
         return List.of(routes.match(topic).groups());
     }

@@ -1,9 +1,9 @@
 package io.rotamq.core.explain;
 
 import io.rotamq.core.explain.GroupExplanation.Decision;
-import io.rotamq.core.explain.GroupExplanation.MemberStatus;
 import io.rotamq.core.explain.GroupExplanation.Outcome;
 import io.rotamq.core.explain.GroupExplanation.Placement;
+import io.rotamq.core.explain.GroupExplanation.WorkerStatus;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
@@ -40,46 +40,46 @@ public final class GroupExplainer {
     private final @Nullable String client;
 
     /**
-     * @param client the member of interest; null for none
+     * @param client the worker of interest; null for none
      */
     public GroupExplainer(Message message, @Nullable String client) {
         this.message = message;
         this.client = client;
     }
 
-    /** Whether the client of interest, if any, is a member. */
+    /** Whether the client of interest, if any, is a worker. */
     public boolean concerns(Group group) {
         return client == null
-                || members(group).stream().anyMatch(each -> client.equals(idOf(each)));
+                || workers(group).stream().anyMatch(each -> client.equals(idOf(each)));
     }
 
     /** A group that gets live publishes; on its owner shard. */
     public GroupExplanation live(Group group) {
         GroupSettings.Choice choice = group.settings().choice();
         RoutingKeys keys = group.ordersByKey() ? new RoutingKeys(choice.key()) : null;
-        List<MemberStatus> members =
-                members(group).stream().map(each -> status(each, keys)).toList();
+        List<WorkerStatus> workers =
+                workers(group).stream().map(each -> status(each, keys)).toList();
         boolean local = group.keyOwnerNode() == null;
         Decision decision = ELSEWHERE;
         if (local) {
             decision =
                     group.settings().get(GroupOption.PAUSED)
                             ? PAUSED
-                            : decide(DryRun.of(group, message), keys != null, members);
+                            : decide(DryRun.of(group, message), keys != null, workers);
         }
         return new GroupExplanation(
                 group.toString(),
                 TraceEvent.label(choice.strategy()),
                 null,
-                group.members().originOf(GroupOption.STRATEGY),
+                group.workers().originOf(GroupOption.STRATEGY),
                 decision,
                 group.pending(),
                 local && keys != null ? new Placement(keys.keyOf(message), null, null) : null,
-                members.size(),
-                listed(members, decision));
+                workers.size(),
+                listed(workers, decision));
     }
 
-    private static Decision decide(DryRun run, boolean keyed, List<MemberStatus> members) {
+    private static Decision decide(DryRun run, boolean keyed, List<WorkerStatus> workers) {
         DropReason drop = run.drop();
         if (drop != null) {
             return new Decision(Outcome.DROPPED, null, drop.label());
@@ -87,15 +87,15 @@ public final class GroupExplainer {
         if (run.result() instanceof DispatchResult.AwaitsOwner(var owner, var _)) {
             return new Decision(Outcome.WAITS, idOf(owner), "owner_full");
         }
-        if (!(run.result() instanceof DispatchResult.Chosen(var member, var _))) {
+        if (!(run.result() instanceof DispatchResult.Chosen(var worker, var _))) {
             return new Decision(Outcome.WAITS, null, "no_member");
         }
         if (run.blocked()) {
-            return blocked(idOf(member), keyed);
+            return blocked(idOf(worker), keyed);
         }
-        return run.random() && members.stream().filter(each -> each.obstacle() == null).count() > 1
+        return run.random() && workers.stream().filter(each -> each.obstacle() == null).count() > 1
                 ? new Decision(Outcome.RANDOM, null, null)
-                : new Decision(Outcome.CHOSEN, idOf(member), null);
+                : new Decision(Outcome.CHOSEN, idOf(worker), null);
     }
 
     /** A durable subscription; {@code previews} lacks it unless this node leads the partition. */
@@ -116,8 +116,8 @@ public final class GroupExplainer {
             return new GroupExplanation(
                     name, type, affinity, null, ELSEWHERE, 0, null, 0, List.of());
         }
-        List<MemberStatus> members =
-                preview.consumers().stream().map(GroupExplainer::consumer).toList();
+        List<WorkerStatus> workers =
+                preview.workers().stream().map(GroupExplainer::worker).toList();
         Decision decision = decideDurable(preview);
         return new GroupExplanation(
                 name,
@@ -127,8 +127,8 @@ public final class GroupExplainer {
                 decision,
                 preview.lag(),
                 new Placement(key, stream.name(), Stream.partitionOf(key, stream.partitions())),
-                members.size(),
-                listed(members, decision));
+                workers.size(),
+                listed(workers, decision));
     }
 
     /** A group that would get the message in a stream which it does not read yet. */
@@ -161,13 +161,13 @@ public final class GroupExplainer {
             return PAUSED;
         }
         if (subscription.usesAnyFreeWorker()
-                && preview.consumers().stream().anyMatch(DispatchPreview.Entry::acceptsKey)) {
+                && preview.workers().stream().anyMatch(DispatchPreview.Entry::acceptsKey)) {
             return decideWithoutAffinity(next, preview.blocked());
         }
         if (next == null) {
             boolean skipped =
                     keyed
-                            && !preview.consumers().isEmpty()
+                            && !preview.workers().isEmpty()
                             && subscription.get(GroupOption.UNMATCHED_KEYS) != UnmatchedKeys.HOLD;
             return skipped
                     ? new Decision(Outcome.DROPPED, null, DropReason.KEY_FILTERED.label())
@@ -198,38 +198,38 @@ public final class GroupExplainer {
                 : new Decision(Outcome.WAITS, null, "backlog");
     }
 
-    private static MemberStatus consumer(DispatchPreview.Entry consumer) {
-        String full = consumer.hasCredit() ? null : TraceEvent.label(SkipReason.WINDOW_FULL);
-        return new MemberStatus(
-                consumer.clientId(),
-                consumer.node(),
-                consumer.acceptsKey() ? full : DropReason.KEY_FILTERED.label());
+    private static WorkerStatus worker(DispatchPreview.Entry worker) {
+        String full = worker.hasCredit() ? null : TraceEvent.label(SkipReason.WINDOW_FULL);
+        return new WorkerStatus(
+                worker.clientId(),
+                worker.node(),
+                worker.acceptsKey() ? full : DropReason.KEY_FILTERED.label());
     }
 
-    private MemberStatus status(Candidate member, @Nullable RoutingKeys keys) {
-        return new MemberStatus(idOf(member), member.recipient().node(), obstacle(member, keys));
+    private WorkerStatus status(Candidate worker, @Nullable RoutingKeys keys) {
+        return new WorkerStatus(idOf(worker), worker.recipient().node(), obstacle(worker, keys));
     }
 
-    private @Nullable String obstacle(Candidate member, @Nullable RoutingKeys keys) {
-        if (keys != null && !keys.isAcceptedBy(member, message)) {
+    private @Nullable String obstacle(Candidate worker, @Nullable RoutingKeys keys) {
+        if (keys != null && !keys.isAcceptedBy(worker, message)) {
             return DropReason.KEY_FILTERED.label();
         }
-        if (keys != null && member.grant().qos() == 0) {
+        if (keys != null && worker.grant().qos() == 0) {
             return TraceEvent.label(SkipReason.QOS_TOO_LOW);
         }
         DispatchAttempt attempt = DispatchAttempt.dryRun(message);
-        return attempt.tryMember(member) ? null : TraceEvent.label(attempt.reason(0));
+        return attempt.tryWorker(worker) ? null : TraceEvent.label(attempt.reason(0));
     }
 
-    /** Of a large group: the chosen member, the client of interest, then those passed over. */
-    private List<MemberStatus> listed(List<MemberStatus> members, Decision decision) {
-        if (members.size() <= GroupExplanation.MAX_CANDIDATES) {
-            return members;
+    /** Of a large group: the chosen worker, the client of interest, then those passed over. */
+    private List<WorkerStatus> listed(List<WorkerStatus> workers, Decision decision) {
+        if (workers.size() <= GroupExplanation.MAX_CANDIDATES) {
+            return workers;
         }
-        return members.stream()
+        return workers.stream()
                 .sorted(
                         Comparator.comparing(
-                                        (MemberStatus each) ->
+                                        (WorkerStatus each) ->
                                                 !each.client().equals(decision.client())
                                                         && !each.client().equals(client))
                                 .thenComparing(each -> each.obstacle() == null))
@@ -237,15 +237,15 @@ public final class GroupExplainer {
                 .toList();
     }
 
-    private static List<Candidate> members(Group group) {
+    private static List<Candidate> workers(Group group) {
         Roster roster = group.roster();
         return IntStream.range(0, roster.size())
-                .mapToObj(roster::member)
+                .mapToObj(roster::worker)
                 .filter(each -> !each.recipient().isPlaceholder())
                 .toList();
     }
 
-    private static String idOf(Candidate member) {
-        return member.recipient().clientId();
+    private static String idOf(Candidate worker) {
+        return worker.recipient().clientId();
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param origin why a plain group has that strategy
  * @param backlog messages queued on this node, or the lag of the partition
  * @param placement null unless the group orders by key or is served from a stream
- * @param candidates at most {@link #MAX_CANDIDATES} of the members
+ * @param candidates at most {@link #MAX_CANDIDATES} of the workers
  */
 public record GroupExplanation(
         String group,
@@ -22,7 +22,7 @@ public record GroupExplanation(
         long backlog,
         @Nullable Placement placement,
         int members,
-        List<MemberStatus> candidates) {
+        List<WorkerStatus> candidates) {
     public static final int MAX_CANDIDATES = 50;
 
     /** What becomes of the message. */
@@ -44,10 +44,10 @@ public record GroupExplanation(
     public record Placement(String key, @Nullable String stream, @Nullable Integer partition) {}
 
     /**
-     * One member.
+     * One worker.
      *
      * @param node null for the node that explains
      * @param obstacle why it cannot take the message; null if it can
      */
-    public record MemberStatus(String client, @Nullable String node, @Nullable String obstacle) {}
+    public record WorkerStatus(String client, @Nullable String node, @Nullable String obstacle) {}
 }

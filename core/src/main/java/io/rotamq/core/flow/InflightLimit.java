@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts one member's unacknowledged deliveries, and bounds them where the group allows fewer than
+ * Counts one worker's unacknowledged deliveries, and bounds them where the group allows fewer than
  * the session's window. Any shard reserves a place; the session's shard does the rest. Without a
  * limit nothing is reserved and no locked instruction runs.
  */

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.retry.ErrorText;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.workload.Silence;
 import io.rotamq.mqtt.Details;
@@ -42,7 +42,7 @@ public final class ExplicitDeliveries {
 
     private static final class PlainJob {
         final int packetId;
-        final Member member;
+        final Worker worker;
         final TopicName topic;
         boolean received;
         long extendedAt = Job.NEVER;
@@ -53,9 +53,9 @@ public final class ExplicitDeliveries {
         /** Set if the settlement has overtaken the PUBACK. */
         @Nullable Runnable finish;
 
-        PlainJob(int packetId, Member member, TopicName topic) {
+        PlainJob(int packetId, Worker worker, TopicName topic) {
             this.packetId = packetId;
-            this.member = member;
+            this.worker = worker;
             this.topic = topic;
         }
     }
@@ -75,13 +75,13 @@ public final class ExplicitDeliveries {
      * Maximum Packet Size leaves no room.
      */
     public Publish register(
-            Connection to, int packetId, int qos, Grant grant, Member member, Publish publish) {
+            Connection to, int packetId, int qos, Grant grant, Worker worker, Publish publish) {
         byte[] properties =
                 UserProperties.without(
                         UserProperties.without(publish.properties(), SETTLE_NAME),
                         ACK_TIMEOUT_NAME);
         String topic = prefix + ++sequence;
-        long timeout = ackTimeout(member);
+        long timeout = ackTimeout(worker);
         byte[] timed =
                 timeout == 0
                         ? properties
@@ -95,7 +95,7 @@ public final class ExplicitDeliveries {
         PlainJob job =
                 new PlainJob(
                         packetId,
-                        member,
+                        worker,
                         Objects.requireNonNull(TopicName.parse(topic.getBytes(UTF_8))));
         unsettled.put(job.topic, job);
         byPacketId.put(packetId, job);
@@ -135,7 +135,7 @@ public final class ExplicitDeliveries {
             }
             case Settlement.Extend(long millis) -> {
                 job.extendedAt = clock.getAsLong();
-                job.extension = millis > 0 ? millis : ackTimeout(job.member);
+                job.extension = millis > 0 ? millis : ackTimeout(job.worker);
             }
             case Settlement.End(_, JobResult result) -> {
                 unsettled.remove(job.topic);
@@ -164,7 +164,7 @@ public final class ExplicitDeliveries {
                 Silence.ofExplicitJob(
                         job.extendedAt == Job.NEVER ? running : clock.getAsLong() - job.extendedAt,
                         job.extension,
-                        ackTimeout(job.member));
+                        ackTimeout(job.worker));
     }
 
     private void finish(PlainJob job, JobResult result, byte[] payload) {
@@ -182,7 +182,7 @@ public final class ExplicitDeliveries {
         }
     }
 
-    private static long ackTimeout(Member member) {
-        return member.group().settings().retry().ackTimeout();
+    private static long ackTimeout(Worker worker) {
+        return worker.group().settings().retry().ackTimeout();
     }
 }

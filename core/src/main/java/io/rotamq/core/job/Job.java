@@ -9,7 +9,7 @@ import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.TopicName;
 import org.jspecify.annotations.Nullable;
 
-/** One delivery on a member's connection, until it has both ended and been acknowledged. */
+/** One delivery on a worker's connection, until it has both ended and been acknowledged. */
 final class Job implements DeliveryListener {
 
     static final long NEVER = Long.MIN_VALUE;

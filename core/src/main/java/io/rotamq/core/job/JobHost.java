@@ -6,7 +6,7 @@ import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link JobTracker} needs of its member and connection. Called on the session's shard. */
+/** What a {@link JobTracker} needs of its worker and connection. Called on the session's shard. */
 public interface JobHost {
 
     /** The group, as {@code $share/name/filter}. */
@@ -26,16 +26,16 @@ public interface JobHost {
     /** Returns a delivery that is not sent after all, and its credit. */
     void returnUnsent(JobListener listener);
 
-    /** Whether the member has unsubscribed. */
+    /** Whether the worker has unsubscribed. */
     boolean hasLeft();
 
-    /** Whether the group has another connected member. */
-    boolean hasOtherMembers();
+    /** Whether the group has another connected worker. */
+    boolean hasOtherWorkers();
 
     /** False while the broker leaves the client's packets unread, as under a rate limit. */
     boolean isReading();
 
-    /** Whether the session's window or the member's own limit is used up. */
+    /** Whether the session's window or the worker's own limit is used up. */
     boolean isFull();
 
     void disconnect(String reason);

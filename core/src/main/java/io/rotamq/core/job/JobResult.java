@@ -130,9 +130,9 @@ public record JobResult(Kind kind, long delay, String detail) {
         UNSENT,
         /** Not sent: it exceeds the client's Maximum Packet Size. */
         TOO_LARGE,
-        /** Overdue, while the member answers other jobs. */
+        /** Overdue, while the worker answers other jobs. */
         TIMED_OUT,
-        /** Overdue, and the member has answered nothing since. */
+        /** Overdue, and the worker has answered nothing since. */
         UNRESPONSIVE,
         /** The connection ended, and this job is not to blame. */
         RETURNED,
@@ -158,7 +158,7 @@ public record JobResult(Kind kind, long delay, String detail) {
             return this == TIMED_OUT || this == UNRESPONSIVE || this == STALLED;
         }
 
-        /** Whether the member itself ended the job. */
+        /** Whether the worker itself ended the job. */
         public boolean isAnswer() {
             return this == ACKNOWLEDGED || this == REJECTED || this == RETRY || this == DEAD;
         }

@@ -7,14 +7,14 @@ import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
 
 /**
- * The options of a durable group that its members' connections apply.
+ * The options of a durable group that its workers' connections apply.
  *
  * @param ackTimeout in milliseconds; 0 for none
  * @param maxInflight 0 for the size of the session's window
- * @param explicit whether every member must settle explicitly
- * @param ordered whether a member's keys or partitions move only when it is gone
- * @param sequential whether a member must get the jobs of a partition in their order
- * @param prefetch when a member may hold jobs that it cannot start yet
+ * @param explicit whether every worker must settle explicitly
+ * @param ordered whether a worker's keys or partitions move only when it is gone
+ * @param sequential whether a worker must get the jobs of a partition in their order
+ * @param prefetch when a worker may hold jobs that it cannot start yet
  */
 public record JobRules(
         long streamId,
@@ -29,12 +29,12 @@ public record JobRules(
     public static final JobRules NONE =
             new JobRules(0, 0, 0, false, false, false, Prefetch.ALWAYS, LeaseRules.NONE);
 
-    /** Applies only to a member that has stated its concurrency. */
+    /** Applies only to a worker that has stated its concurrency. */
     public enum Prefetch {
         ALWAYS,
-        /** Under {@code affinity: none}, such a job waits although another member may be free. */
+        /** Under {@code affinity: none}, such a job waits although another worker may be free. */
         ON_REQUEST,
-        /** Under {@code max-running}, it takes the place of a job that another member could run. */
+        /** Under {@code max-running}, it takes the place of a job that another worker could run. */
         NEVER;
 
         private static Prefetch of(SubscriptionDefinition subscription) {
@@ -44,7 +44,7 @@ public record JobRules(
             return subscription.usesAnyFreeWorker() ? ON_REQUEST : ALWAYS;
         }
 
-        /** The most jobs that such a member may hold. */
+        /** The most jobs that such a worker may hold. */
         public int limit(WorkerCapacity stated) {
             if (this == ALWAYS || stated.concurrency() == 0) {
                 return Integer.MAX_VALUE;

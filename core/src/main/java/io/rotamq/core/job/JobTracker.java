@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * here. Owned by the session's shard.
  *
  * <p>A job's clock restarts when an earlier job ends, since it may have been waiting behind that
- * one. A job that a later one has overtaken fails on its own. Of a member that answers nothing only
+ * one. A job that a later one has overtaken fails on its own. Of a worker that answers nothing only
  * the oldest job fails, and the others return uncharged.
  */
 public final class JobTracker {
@@ -42,7 +42,7 @@ public final class JobTracker {
     private @Nullable Job first;
     private @Nullable Job last;
 
-    /** The job that timed out while the member was silent, until the member answers anything. */
+    /** The job that timed out while the worker was silent, until the worker answers anything. */
     private @Nullable Job unanswered;
 
     private long sequence;
@@ -248,7 +248,7 @@ public final class JobTracker {
     private void answer(Job job, JobResult result) {
         concurrent |= job.sequence < highestAnswered && job.extendedAt == Job.NEVER;
         heardOf(job);
-        // The jobs of a serial member have not begun before their predecessor ended.
+        // The jobs of a serial worker have not begun before their predecessor ended.
         long nanos =
                 (heardAt - (concurrent ? job.sentAt : Math.max(job.sentAt, job.restartedAt)))
                         * 1_000_000;
@@ -408,7 +408,7 @@ public final class JobTracker {
                 || now - Math.max(timedOutAt, heardAt) < rules.ackTimeout();
     }
 
-    /** A member that has asked for more time owes no sign of life until then. */
+    /** A worker that has asked for more time owes no sign of life until then. */
     private boolean hasLongerExtension(long now) {
         for (Job job = first; job != null; job = job.next) {
             if (job.state == Job.State.RUNNING
@@ -420,7 +420,7 @@ public final class JobTracker {
         return false;
     }
 
-    /** False if the member must be disconnected. */
+    /** False if the worker must be disconnected. */
     private boolean timeOut(Job job, boolean responsive, JobRules rules) {
         if (!responsive && unanswered != null && !unanswered.hasMessageOf(job)) {
             return false;
@@ -434,7 +434,7 @@ public final class JobTracker {
             return true;
         }
         unanswered = job;
-        if (!rules.ordered() && !concurrent && host.hasOtherMembers()) {
+        if (!rules.ordered() && !concurrent && host.hasOtherWorkers()) {
             for (Job behind = job.next; behind != null; behind = behind.next) {
                 if (behind.state == Job.State.RUNNING
                         && behind.extendedAt == Job.NEVER

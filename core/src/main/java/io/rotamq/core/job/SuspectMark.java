@@ -6,7 +6,7 @@ import io.rotamq.mqtt.UserProperties;
 import java.util.Arrays;
 
 /**
- * Carries a delivery's {@link Suspicion} from its partition to its member's connection, as a last
+ * Carries a delivery's {@link Suspicion} from its partition to its worker's connection, as a last
  * user property. Nodes of any release forward that, and a publisher cannot forge it, since the
  * broker's other properties follow the publisher's.
  */

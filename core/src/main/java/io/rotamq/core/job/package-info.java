@@ -1,5 +1,5 @@
 /**
- * The jobs of durable groups on their member's connection: deadlines, explicit settlement, and the
+ * The jobs of durable groups on their worker's connection: deadlines, explicit settlement, and the
  * choice of the job that a failure is charged to.
  */
 @NullMarked

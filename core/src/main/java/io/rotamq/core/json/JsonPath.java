@@ -22,7 +22,7 @@ public final class JsonPath {
     private static final Pattern INDEXED = Pattern.compile("([^\\[\\]]*)((?:\\[[0-9]{1,6}])++)");
 
     /**
-     * A member of an object or, if its name is a number, an element of an array.
+     * A worker of an object or, if its name is a number, an element of an array.
      *
      * @param name in UTF-8
      */

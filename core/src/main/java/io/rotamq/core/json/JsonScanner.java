@@ -10,7 +10,7 @@ import java.util.HexFormat;
  * not validate the values that it skips. Of equal names, the first counts.
  */
 public final class JsonScanner {
-    /** The member must end within so many bytes of the payload's start. */
+    /** The worker must end within so many bytes of the payload's start. */
     public static final int MAX_BYTES = 256 << 10;
 
     private static final byte[] BYTE_ORDER_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
@@ -29,7 +29,7 @@ public final class JsonScanner {
         this.path = path;
     }
 
-    /** Whether the payload, which ends with the array, has the member as a string or a number. */
+    /** Whether the payload, which ends with the array, has the worker as a string or a number. */
     public boolean find(byte[] bytes, int from) {
         return find(path.literal, bytes, from)
                 || (path.indexed.length > 0 && find(path.indexed, bytes, from));
@@ -79,7 +79,7 @@ public final class JsonScanner {
         return index != JsonPath.NO_INDEX;
     }
 
-    /** Moves from the start of an object to the value of its member. */
+    /** Moves from the start of an object to the value of its worker. */
     private boolean enter(byte[] name, int depth) {
         if (!take('{')) {
             return false;

@@ -4,8 +4,8 @@ import io.rotamq.core.route.Routes;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.GroupMembers;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.GroupWorkers;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.UserProperty;
@@ -14,7 +14,7 @@ import java.util.Objects;
 /**
  * The sessions of workers that have a new client identifier at every start. Such a session only
  * keeps a plain group, and so its backlog, while no worker runs. It ends as soon as another does
- * that, so that restarts leave no sessions behind. See {@link Member#isReplaceable}.
+ * that, so that restarts leave no sessions behind. See {@link Worker#isReplaceable}.
  */
 public final class ReplaceableSessions {
     /** The user property of CONNECT that asks for one. Its value is the group to be joined. */
@@ -32,7 +32,7 @@ public final class ReplaceableSessions {
     public static boolean isWanted(Connect connect, Routes routes) {
         for (UserProperty property : connect.properties().userProperties()) {
             if (property.name().equals(PROPERTY)) {
-                return Member.isReplaceable(connect.clientId())
+                return Worker.isReplaceable(connect.clientId())
                         && !routes.sources().feeds(property.value());
             }
         }
@@ -42,8 +42,8 @@ public final class ReplaceableSessions {
     /** Whether an offline one can end without loss. */
     static boolean isRedundant(Session session, Routes routes) {
         return session.subscriptions().stream()
-                .map(Subscription::member)
-                .allMatch(member -> member != null && isRedundant(member, routes));
+                .map(Subscription::worker)
+                .allMatch(worker -> worker != null && isRedundant(worker, routes));
     }
 
     /**
@@ -52,13 +52,13 @@ public final class ReplaceableSessions {
      */
     static boolean hasLostItsPlace(Session session, Routes routes) {
         for (Subscription subscription : session.subscriptions()) {
-            Member member = subscription.member();
-            if (member == null) {
+            Worker worker = subscription.worker();
+            if (worker == null) {
                 continue;
             }
-            GroupMembers members = member.group().members();
-            if (!members.accepts(session.clientId(), isDurable(member.group(), routes))
-                    || !Objects.equals(members.choice(), member.grant().terms().choice())) {
+            GroupWorkers workers = worker.group().workers();
+            if (!workers.accepts(session.clientId(), isDurable(worker.group(), routes))
+                    || !Objects.equals(workers.choice(), worker.grant().terms().choice())) {
                 return true;
             }
         }
@@ -69,8 +69,8 @@ public final class ReplaceableSessions {
      * The latest to join never yields, so two that stop together on different nodes cannot each
      * rely on the other. One must be online, since the latest may be about to expire.
      */
-    private static boolean isRedundant(Member member, Routes routes) {
-        Group group = member.group();
+    private static boolean isRedundant(Worker worker, Routes routes) {
+        Group group = worker.group();
         if (isDurable(group, routes)) {
             return group.pending() == 0;
         }
@@ -78,9 +78,9 @@ public final class ReplaceableSessions {
         boolean later = false;
         boolean online = false;
         for (int i = 0; i < roster.size() && !(later && online); i++) {
-            Member other = Member.of(roster.member(i));
+            Worker other = Worker.of(roster.worker(i));
             if (other.isReplaceable()) {
-                later |= joinedBefore(member, other);
+                later |= joinedBefore(worker, other);
                 online |= other.recipient().isOnline();
             }
         }
@@ -88,11 +88,11 @@ public final class ReplaceableSessions {
     }
 
     /** In a cluster, by the registry's order, on which all nodes agree. */
-    private static boolean joinedBefore(Member member, Member other) {
-        if (member.joined() == other.joined() && other.recipient().isLocal()) {
-            return member.position() < other.position();
+    private static boolean joinedBefore(Worker worker, Worker other) {
+        if (worker.joined() == other.joined() && other.recipient().isLocal()) {
+            return worker.position() < other.position();
         }
-        return member.joined() > 0 && member.joined() < other.joined();
+        return worker.joined() > 0 && worker.joined() < other.joined();
     }
 
     private static boolean isDurable(Group group, Routes routes) {

@@ -14,7 +14,7 @@ import io.rotamq.core.port.Operation;
 import io.rotamq.core.publish.TopicPermissions;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -92,7 +92,7 @@ public final class SessionAuthorization {
         for (Subscription subscription : session.subscriptions()) {
             AccessRequest.Subscribing request = requestOf(subscription);
             String reason =
-                    deleted && withholdsMessages(subscription.member())
+                    deleted && withholdsMessages(subscription.worker())
                             ? "the user no longer has access"
                             : denial(client, previous, who -> authorizer.decide(who, request));
             if (reason != null
@@ -171,16 +171,16 @@ public final class SessionAuthorization {
 
     /**
      * A deleted user's session stays, for a client that returns under a new name, but must not
-     * collect messages that other members could take.
+     * collect messages that other workers could take.
      */
-    private static boolean withholdsMessages(@Nullable Member member) {
-        if (member == null || !member.queuesWhileOffline()) {
+    private static boolean withholdsMessages(@Nullable Worker worker) {
+        if (worker == null || !worker.queuesWhileOffline()) {
             return false;
         }
-        Roster roster = member.group().roster();
+        Roster roster = worker.group().roster();
         return IntStream.range(0, roster.size())
-                .mapToObj(i -> Member.of(roster.member(i)))
-                .anyMatch(other -> !other.equals(member) && other.hasSession());
+                .mapToObj(i -> Worker.of(roster.worker(i)))
+                .anyMatch(other -> !other.equals(worker) && other.hasSession());
     }
 
     /**
@@ -210,6 +210,6 @@ public final class SessionAuthorization {
         }
         return !authorizer.filtersDeliveries()
                 && session.subscriptions().stream()
-                        .anyMatch(s -> s.member() == null && s.filter().filter().matches(topic));
+                        .anyMatch(s -> s.worker() == null && s.filter().filter().matches(topic));
     }
 }

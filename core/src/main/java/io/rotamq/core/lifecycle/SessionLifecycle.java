@@ -10,7 +10,7 @@ import io.rotamq.core.port.Operation;
 import io.rotamq.core.presence.ShardPresence;
 import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
@@ -126,7 +126,7 @@ public final class SessionLifecycle {
             takeOver(previous, "from " + login.identity().connection().remoteAddress());
             if (cleanStart
                     || LostSubscriptions.needsNewSession(previous)
-                    || Member.isReplaceable(clientId)
+                    || Worker.isReplaceable(clientId)
                             && ReplaceableSessions.hasLostItsPlace(
                                     previous.session(), factory.routes())) {
                 end(previous);
@@ -198,7 +198,7 @@ public final class SessionLifecycle {
                             ReasonCode.SESSION_TAKEN_OVER,
                             entry.session().identity(),
                             "the same client identifier connected " + where);
-            if (Member.isReplaceable(entry.clientId())) {
+            if (Worker.isReplaceable(entry.clientId())) {
                 // Only the same process has this identifier, so no job has killed it.
                 AckHandler.returnWithoutCost(entry.session());
             }
@@ -249,7 +249,7 @@ public final class SessionLifecycle {
     private void scheduleExpiry(SessionEntry entry, long elapsed) {
         long expiry = entry.session().expiryInterval();
         long deadline = loop.now() + expiry * 1_000 - elapsed;
-        if (Member.isReplaceable(entry.clientId())) {
+        if (Worker.isReplaceable(entry.clientId())) {
             endWhenRedundant(entry, deadline);
         } else if (expiry != Session.NEVER) {
             entry.expiryTimer = loop.schedule(deadline, () -> end(entry));

@@ -11,7 +11,7 @@ import java.util.List;
  * never reuses. A receiver that sees an id twice repeats its answer and does nothing else.
  *
  * <p>In the names, a <em>lane</em> is the queue of one routing key in a {@code key_shared} group,
- * and <em>room</em> is free credit in a member's window.
+ * and <em>room</em> is free credit in a worker's window.
  */
 public sealed interface Frame {
     /** The id of a request that gets no answer. */
@@ -21,22 +21,22 @@ public sealed interface Frame {
     record NonShared(long id, ForwardedMessage message) implements Frame {}
 
     /**
-     * A message for the group member that the sender chose. The receiver tries no other member.
+     * A message for the worker that the sender chose. The receiver tries no other worker.
      *
      * @param group as {@code $share/name/filter}
-     * @param member the member's client identifier
-     * @param joined the revision at which the member joined, to distinguish it from a later one
+     * @param worker the worker's client identifier
+     * @param joined the revision at which the worker joined, to distinguish it from a later one
      *     with the same client identifier
-     * @param view the epoch of the sender's window for the member. After one refusal the receiver
+     * @param view the epoch of the sender's window for the worker. After one refusal the receiver
      *     refuses the rest of that epoch, so that no message overtakes a refused one.
      * @param held whether the message's key is locked until the receiver sends {@link KeyReleased}
      * @param stored whether the sender has the message on disk, so that the receiver must store it
-     *     even if it knows no persistent member
+     *     even if it knows no persistent worker
      */
     record Directed(
             long id,
             String group,
-            String member,
+            String worker,
             long joined,
             long view,
             boolean held,
@@ -48,9 +48,9 @@ public sealed interface Frame {
     enum Verdict {
         /** The receiver is now responsible for the message, including its storage. */
         ACCEPTED,
-        /** The member is unknown or offline: the sender should choose another. */
+        /** The worker is unknown or offline: the sender should choose another. */
         GONE,
-        /** The member has no credit. */
+        /** The worker has no credit. */
         BUSY,
         /** The message exceeds the client's Maximum Packet Size. */
         TOO_LARGE,
@@ -63,7 +63,7 @@ public sealed interface Frame {
     /**
      * Answers a request.
      *
-     * @param free the member's free credit; 0 where that does not apply
+     * @param free the worker's free credit; 0 where that does not apply
      */
     record Answer(long id, Verdict verdict, int free) implements Frame {}
 
@@ -75,10 +75,10 @@ public sealed interface Frame {
      */
     record KeyReleased(String group, long message) implements Frame {}
 
-    /** A credit update for members of the sender whose credit the receiver underestimates. */
-    record CreditUpdate(List<Credit> members) implements Frame {
-        /** The free credit of one member. */
-        public record Credit(String group, String member, long joined, int free) {}
+    /** A credit update for workers of the sender whose credit the receiver underestimates. */
+    record CreditUpdate(List<Credit> workers) implements Frame {
+        /** The free credit of one worker. */
+        public record Credit(String group, String worker, long joined, int free) {}
     }
 
     /**

@@ -84,7 +84,7 @@ public final class PageBudget {
 
     /**
      * Keeps the automatic budget within half of what would be free without pages, so that a lagging
-     * consumer cannot fill the disk and have every publish refused.
+     * subscriber cannot fill the disk and have every publish refused.
      *
      * @param spareBytes the free space beyond the reserve
      */

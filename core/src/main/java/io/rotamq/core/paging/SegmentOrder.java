@@ -13,7 +13,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders the segments of a group's backlog. An ordering key or a member whose messages would fill
+ * Orders the segments of a group's backlog. An ordering key or a worker whose messages would fill
  * the resident window gets a segment of its own, so that the others pass it. A key's messages are
  * in this order: resident, in its own segment, in its owner's segment, in the shared segments from
  * the newest to the oldest, in the last segment. The segments' ranks store that order.
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>When keys change owners, and after a restart, the owners' segments become shared ones, whose
  * messages are distributed again as they are read. Owned by the group's owner shard.
  *
- * <p>Segments go by owner because a hash bucket would mix the keys of slow and fast members.
+ * <p>Segments go by owner because a hash bucket would mix the keys of slow and fast workers.
  */
 public final class SegmentOrder {
 
@@ -40,15 +40,15 @@ public final class SegmentOrder {
     /** Identifies how keys are derived; 0 if there are none. */
     private long rule;
 
-    /** Selects the messages of the owners' segments; null if no hash assigns keys to members. */
+    /** Selects the messages of the owners' segments; null if no hash assigns keys to workers. */
     private Rendezvous.@Nullable Owners owners;
 
     /**
-     * The {@linkplain QueueSegment#key key} of a segment with all keys of one member.
+     * The {@linkplain QueueSegment#key key} of a segment with all keys of one worker.
      *
-     * @param member null for the keys that no member accepts
+     * @param worker null for the keys that no worker accepts
      */
-    public record Owner(@Nullable Candidate member) {}
+    public record Owner(@Nullable Candidate worker) {}
 
     public SegmentOrder(PagedQueue<?> queue, long rule) {
         this.queue = queue;
@@ -71,7 +71,7 @@ public final class SegmentOrder {
         if (nextRule != rule) {
             dissolve();
             rule = nextRule;
-        } else if (owners == null || next == null || !owners.hasSameMembers(next)) {
+        } else if (owners == null || next == null || !owners.hasSameWorkers(next)) {
             dissolveOwners();
         }
         owners = next;

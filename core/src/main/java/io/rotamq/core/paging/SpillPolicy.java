@@ -84,7 +84,7 @@ public final class SpillPolicy {
     /**
      * A queue's share of the disk.
      *
-     * @param online whether it may use the part that is reserved for connected consumers
+     * @param online whether it may use the part that is reserved for connected subscribers
      */
     public static long share(PageBudget budget, long onDisk, boolean online) {
         return MemoryBudget.quota(budget.limit(), onDisk, budget.used(), online);

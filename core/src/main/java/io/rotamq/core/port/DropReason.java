@@ -16,21 +16,21 @@ public enum DropReason {
     EXPIRED,
     /** Larger than the subscriber's Maximum Packet Size. */
     TOO_LARGE,
-    /** QoS 0 for a group in which no member is available. */
+    /** QoS 0 for a group in which no worker is available. */
     NO_MEMBER,
     /** The oldest message of a full backlog was evicted. */
     BACKLOG_FULL,
     /** The oldest message of a full per-key queue was evicted. */
     LANE_FULL,
-    /** No member of the group accepts this routing key. */
+    /** No worker of the group accepts this routing key. */
     KEY_FILTERED,
     /** Refused because the backlog is full and the group's policy is reject_new. */
     BACKLOG_REJECTED,
     /** The group ended with its last session. */
     GROUP_ENDED,
-    /** A member answered with a reason code of 0x80 or above. */
+    /** A worker answered with a reason code of 0x80 or above. */
     NEGATIVE_ACK,
-    /** A QoS 2 delivery was in progress when its session ended, so no other member may get it. */
+    /** A QoS 2 delivery was in progress when its session ended, so no other worker may get it. */
     QOS2_SESSION_ENDED,
     /** Queued or in flight for a non-shared subscription when the session ended. */
     SESSION_ENDED,

@@ -7,7 +7,7 @@ import static io.rotamq.core.port.GroupOption.Scope.DURABLE;
 import static io.rotamq.core.port.GroupOption.Scope.PLAIN;
 
 import io.rotamq.core.port.GroupSettings.InitialPick;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.GroupSettings.Settle;
@@ -97,8 +97,8 @@ public record GroupOption<T>(
                             one with the user property `subscription-type` or `subscription-key` is
                             refused (0x83). A choice that was granted stays.
                             """);
-    public static final GroupOption<OfflineMembers> OFFLINE_MEMBERS =
-            option("offline-members", PLAIN, new OneOf<>(OfflineMembers.class), OfflineMembers.SKIP)
+    public static final GroupOption<OfflineWorkers> OFFLINE_MEMBERS =
+            option("offline-members", PLAIN, new OneOf<>(OfflineWorkers.class), OfflineWorkers.SKIP)
                     .declare(
                             "Offline workers",
                             """

@@ -6,15 +6,15 @@ import java.util.Set;
  * How one share group behaves.
  *
  * @param rule the origin of these settings, for display: {@code default}, or the rule's patterns
- * @param maximumMembers the limit on the group's sessions; further ones are refused
+ * @param maximumWorkers the limit on the group's sessions; further ones are refused
  * @param options all options; {@link #of} reads the other components from them
  */
 public record GroupSettings(
         String rule,
         Choice choice,
-        OfflineMembers offlineMembers,
+        OfflineWorkers offlineWorkers,
         BacklogLimits backlog,
-        int maximumMembers,
+        int maximumWorkers,
         GroupOptions options) {
 
     public static final GroupSettings DEFAULTS = of("default", GroupOptions.DEFAULTS, Set.of());
@@ -52,7 +52,7 @@ public record GroupSettings(
 
     /** Leaves the other components as they are. */
     public GroupSettings withOptions(GroupOptions changed) {
-        return new GroupSettings(rule, choice, offlineMembers, backlog, maximumMembers, changed);
+        return new GroupSettings(rule, choice, offlineWorkers, backlog, maximumWorkers, changed);
     }
 
     /** What a negative acknowledgement does; MQTT asks for discarding [MQTT-4.8.2-6]. */
@@ -62,19 +62,19 @@ public record GroupSettings(
         DEAD_LETTER
     }
 
-    /** What happens to a key that no connected consumer's filter matches. */
+    /** What happens to a key that no connected worker's filter matches. */
     public enum UnmatchedKeys {
         SKIP,
         HOLD
     }
 
-    /** What ends the jobs of consumers that do not ask for explicit settlement themselves. */
+    /** What ends the jobs of workers that do not ask for explicit settlement themselves. */
     public enum Settle {
         PUBACK,
         EXPLICIT
     }
 
-    /** How the member for the next message is picked. */
+    /** How the worker for the next message is picked. */
     public enum StrategyName {
         ROUND_ROBIN_PER_GROUP,
         ROUND_ROBIN,
@@ -89,7 +89,7 @@ public record GroupSettings(
         KEY_SHARED
     }
 
-    /** How {@code STICKY} picks a publisher's member. */
+    /** How {@code STICKY} picks a publisher's worker. */
     public enum InitialPick {
         RANDOM,
         LOCAL,
@@ -112,11 +112,11 @@ public record GroupSettings(
         }
     }
 
-    /** Whether an offline member is still assigned messages. */
-    public enum OfflineMembers {
+    /** Whether an offline worker is still assigned messages. */
+    public enum OfflineWorkers {
         /** It is skipped, and its unacknowledged messages return to the group at once. */
         SKIP,
-        /** A persistent member keeps its share, which is queued until its session ends. */
+        /** A persistent worker keeps its share, which is queued until its session ends. */
         KEEP
     }
 

@@ -87,7 +87,7 @@ public final class Meter {
         counters.setOpaque(i, counters.getPlain(i) + n);
     }
 
-    /** A member was chosen by this strategy. */
+    /** A worker was chosen by this strategy. */
     public void dispatched(StrategyName strategy) {
         int i = strategy.ordinal();
         dispatched.setOpaque(i, dispatched.getPlain(i) + 1);

@@ -4,9 +4,9 @@ import io.rotamq.mqtt.topic.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens to a message that its consumers fail to acknowledge.
+ * What happens to a message that its workers fail to acknowledge.
  *
- * @param ackTimeout milliseconds that a consumer has to acknowledge; 0 for no limit
+ * @param ackTimeout milliseconds that a worker has to acknowledge; 0 for no limit
  * @param maximumAttempts failed attempts after which the message is given up; 0 for no limit
  * @param maximumDelay longest back-off between two attempts, in milliseconds; 0 for none
  * @param deadLetterTopic where a message that is given up is published; null to drop it

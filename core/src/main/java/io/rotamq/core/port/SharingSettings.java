@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Whether subscriptions can be shared, and how each group behaves.
  *
- * @param groups asked once for each group, when its first member joins
+ * @param groups asked once for each group, when its first worker joins
  */
 public record SharingSettings(boolean enabled, GroupRules groups) {
     public static final SharingSettings DEFAULTS = of(GroupSettings.DEFAULTS);

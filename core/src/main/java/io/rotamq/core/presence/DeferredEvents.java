@@ -16,7 +16,7 @@ final class DeferredEvents {
     private static final long INTERVAL_MILLIS = 1_000;
     private static final int PROBES = 32;
 
-    /** Beyond so many, only the events are kept without which a consumer would stay wrong. */
+    /** Beyond so many, only the events are kept without which a subscriber would stay wrong. */
     private static final int CROWDED = 2_000;
 
     private final EventLoop loop;

@@ -23,7 +23,7 @@ final class PendingEvent {
     private final Runnable deferred;
     private int attempts;
 
-    /** An attempt that failed after it was accepted may have reached some consumers. */
+    /** An attempt that failed after it was accepted may have reached some subscribers. */
     private boolean mayBeKnown;
 
     /** The action {@code deferred} runs after each attempt that leaves it deferred. */
@@ -75,7 +75,7 @@ final class PendingEvent {
         }
     }
 
-    /** Only consumers make room, and their logins must not wait for it. */
+    /** Only subscribers make room, and their logins must not wait for it. */
     private boolean lacksRoom(PublishResult.Refused why) {
         return switch (why) {
             case BACKLOG_FULL, MEMORY_FULL, PEER_QUEUE_FULL, DISK_FULL, STREAM_FULL -> true;

@@ -80,7 +80,7 @@ public final class PresentConnection {
         end(reason, () -> {});
     }
 
-    /** A connection that came and went unannounced leaves no consumer wrong. */
+    /** A connection that came and went unannounced leaves no subscriber wrong. */
     private void withdrawIfCrowded() {
         Announcement pending = announcing;
         DropReason why = pending == null ? null : directory.deferral(pending.record().holder());

@@ -189,7 +189,7 @@ public final class PublishPipeline {
     }
 
     /**
-     * The same for a redriven dead letter, which only this group gets; null if it has no member.
+     * The same for a redriven dead letter, which only this group gets; null if it has no worker.
      */
     public @Nullable PublishResult publishTo(
             SubscriptionFilter filter, Publish publish, Publisher publisher) {

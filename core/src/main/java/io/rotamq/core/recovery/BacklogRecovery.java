@@ -21,8 +21,8 @@ import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Generations;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupOwner;
-import io.rotamq.core.share.Member;
 import io.rotamq.core.share.MessageStore;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
@@ -38,8 +38,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores the backlogs of groups. In a cluster, a group may have members on nodes that are still
- * starting, so its messages are kept for a while if it has no local member or loses the last. Owned
+ * Restores the backlogs of groups. In a cluster, a group may have workers on nodes that are still
+ * starting, so its messages are kept for a while if it has no local worker or loses the last. Owned
  * by the recovering thread, then by the first shard.
  */
 public final class BacklogRecovery {
@@ -51,8 +51,8 @@ public final class BacklogRecovery {
     private final Map<Group, List<BacklogEntry>> backlogs = new LinkedHashMap<>();
     private final List<Orphan> orphans = new ArrayList<>();
 
-    /** One in each recovered group, whose own members may have expired or moved. */
-    private final List<Member> placeholders = new ArrayList<>();
+    /** One in each recovered group, whose own workers may have expired or moved. */
+    private final List<Worker> placeholders = new ArrayList<>();
 
     /** The segments of the groups that do not have them yet. */
     private final Map<SubscriptionFilter, List<SegmentRecord>> paged = new LinkedHashMap<>();
@@ -257,7 +257,7 @@ public final class BacklogRecovery {
         placeholders.add(routes.admitPlaceholder(filter, true));
     }
 
-    private void remove(Member placeholder) {
+    private void remove(Worker placeholder) {
         Group group = placeholder.group();
         if (routes.leave(placeholder)) {
             mailboxes.post(group, owner -> owner.end(group));

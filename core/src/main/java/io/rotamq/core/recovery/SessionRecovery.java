@@ -121,7 +121,7 @@ final class SessionRecovery {
         subscriptions.add(SubscriptionRecord.read(key, value));
     }
 
-    /** In order of creation, which is the order of a group's members. */
+    /** In order of creation, which is the order of a group's workers. */
     void restoreSubscriptions() {
         subscriptions.sort(
                 Comparator.comparingLong(

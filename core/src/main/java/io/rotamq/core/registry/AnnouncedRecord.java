@@ -1,6 +1,6 @@
 package io.rotamq.core.registry;
 
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,8 +31,8 @@ final class AnnouncedRecord {
 
     final String key;
 
-    /** The member that it describes; null for other kinds of record. */
-    @Nullable Member member;
+    /** The worker that it describes; null for other kinds of record. */
+    @Nullable Worker worker;
 
     /** Null if the key is to be removed. */
     @Nullable String value;

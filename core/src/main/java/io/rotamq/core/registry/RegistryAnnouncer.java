@@ -4,7 +4,7 @@ import io.rotamq.core.registry.AnnouncedRecord.Waiter;
 import io.rotamq.core.registry.Registry.Entry;
 import io.rotamq.core.registry.Registry.Write;
 import io.rotamq.core.route.Routes.Announcer;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Recipient;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps this node's records in the registry up to date: its registration, the filters of its
- * non-shared subscribers and its group members. Records are leased, except those of persistent
- * members and stored sessions' routes, which outlive their node. Shards report changes, and each
- * record is rewritten until the registry confirms it. All state is guarded by the monitor; writes
- * of one key are issued in order.
+ * non-shared subscribers and its workers. Records are leased, except those of persistent workers
+ * and stored sessions' routes, which outlive their node. Shards report changes, and each record is
+ * rewritten until the registry confirms it. All state is guarded by the monitor; writes of one key
+ * are issued in order.
  */
 public final class RegistryAnnouncer implements Announcer {
     /** The value of a route with subscribers that outlive their node. */
@@ -164,53 +164,53 @@ public final class RegistryAnnouncer implements Announcer {
     }
 
     @Override
-    public synchronized void present(Member member) {
-        if (member.hasLeft()) {
+    public synchronized void present(Worker worker) {
+        if (worker.hasLeft()) {
             return;
         }
-        AnnouncedRecord announced = recordFor(key(member));
-        Member known = announced.member;
-        if (known != null && known.position() > member.position()) {
-            // This member belongs to an ending session whose client has already reconnected.
+        AnnouncedRecord announced = recordFor(key(worker));
+        Worker known = announced.worker;
+        if (known != null && known.position() > worker.position()) {
+            // This worker belongs to an ending session whose client has already reconnected.
             return;
         }
-        announced.member = member;
-        MemberRecord record = describe(member);
+        announced.worker = worker;
+        WorkerRecord record = describe(worker);
         announced.leased = !record.persistent() && !record.durable();
         set(announced, record.toString());
     }
 
     @Override
-    public synchronized void left(Member member) {
-        AnnouncedRecord announced = recordFor(key(member));
-        Member known = announced.member;
-        if (known != null && !known.equals(member)) {
-            // The client reconnected before its old session ended: keep the new member's record.
+    public synchronized void left(Worker worker) {
+        AnnouncedRecord announced = recordFor(key(worker));
+        Worker known = announced.worker;
+        if (known != null && !known.equals(worker)) {
+            // The client reconnected before its old session ended: keep the new worker's record.
             return;
         }
-        announced.member = null;
+        announced.worker = null;
         set(announced, null);
     }
 
-    private RegistryKey key(Member member) {
-        return new RegistryKey.OfMember(
-                node, member.group().toString(), member.recipient().clientId());
+    private RegistryKey key(Worker worker) {
+        return new RegistryKey.OfWorker(
+                node, worker.group().toString(), worker.recipient().clientId());
     }
 
-    private static MemberRecord describe(Member member) {
-        Recipient session = member.recipient();
+    private static WorkerRecord describe(Worker worker) {
+        Recipient session = worker.recipient();
         ConnectionDetails attachment = session.connectionDetails();
-        int[] identifiers = member.grant().identifiers();
-        return new MemberRecord(
-                member.grant().qos(),
+        int[] identifiers = worker.grant().identifiers();
+        return new WorkerRecord(
+                worker.grant().qos(),
                 session.isOnline(),
                 session.isPersistent(),
                 session.isDurable(),
-                attachment == null ? 0 : member.limit().within(attachment.window()),
+                attachment == null ? 0 : worker.limit().within(attachment.window()),
                 attachment == null ? Long.MAX_VALUE : attachment.maximumPacketSize(),
-                member.keys().globs(),
+                worker.keys().globs(),
                 identifiers.length == 0 ? 0 : identifiers[0],
-                member.grant().terms());
+                worker.grant().terms());
     }
 
     private AnnouncedRecord recordFor(RegistryKey key) {
@@ -363,9 +363,9 @@ public final class RegistryAnnouncer implements Announcer {
      * Reconciles this node's records with a snapshot: rewrites those that are missing or wrong, and
      * removes those left by an earlier process.
      *
-     * @return the members whose {@linkplain Member#onlineSince revision} has changed
+     * @return the workers whose {@linkplain Worker#onlineSince revision} has changed
      */
-    public synchronized List<Member> snapshot(Collection<Entry> own, long revision) {
+    public synchronized List<Worker> snapshot(Collection<Entry> own, long revision) {
         // Writes race with the first snapshot. Later, a newer revision proves nothing: the
         // registry may have been restored from a backup.
         boolean first = watched == 0;
@@ -375,14 +375,14 @@ public final class RegistryAnnouncer implements Announcer {
             lastWrite = Math.min(lastWrite, revision);
         }
         watched = revision;
-        List<Member> changed = new ArrayList<>(0);
+        List<Worker> changed = new ArrayList<>(0);
         Map<String, Entry> present = new HashMap<>();
         own.forEach(entry -> present.put(entry.key(), entry));
         for (AnnouncedRecord announced : List.copyOf(records.values())) {
             Entry entry = present.remove(announced.key);
-            Member member = entry == null ? null : observed(entry);
-            if (member != null) {
-                changed.add(member);
+            Worker worker = entry == null ? null : observed(entry);
+            if (worker != null) {
+                changed.add(worker);
             }
             String value = entry == null ? null : entry.value();
             boolean wrong =
@@ -409,10 +409,10 @@ public final class RegistryAnnouncer implements Announcer {
     }
 
     /**
-     * Handles a watched write of one of this node's keys; returns the member whose revision
+     * Handles a watched write of one of this node's keys; returns the worker whose revision
      * changed.
      */
-    public synchronized @Nullable Member observed(Entry entry) {
+    public synchronized @Nullable Worker observed(Entry entry) {
         watched = Math.max(watched, entry.revision());
         AnnouncedRecord announced = records.get(entry.key());
         if (announced == null || !entry.value().equals(announced.value)) {
@@ -421,19 +421,19 @@ public final class RegistryAnnouncer implements Announcer {
             }
             return null;
         }
-        Member member = announced.member;
-        if (member == null) {
+        Worker worker = announced.worker;
+        if (worker == null) {
             return null;
         }
         // The revision is lower after the registry was restored from a backup.
-        if (member.joined() == 0 || entry.created() < member.joined()) {
-            member.joined(entry.created());
+        if (worker.joined() == 0 || entry.created() < worker.joined()) {
+            worker.joined(entry.created());
         }
-        if (member.onlineSince() == entry.revision()) {
+        if (worker.onlineSince() == entry.revision()) {
             return null;
         }
-        member.onlineSince(entry.revision());
-        return member;
+        worker.onlineSince(entry.revision());
+        return worker;
     }
 
     /** Undoes a late write of a fenced process of this node, at the next retry. */
@@ -476,7 +476,7 @@ public final class RegistryAnnouncer implements Announcer {
 
     private RegistryKey key(String clientId, SubscriptionFilter filter) {
         return filter.isShared()
-                ? new RegistryKey.OfMember(node, filter.toString(), clientId)
+                ? new RegistryKey.OfWorker(node, filter.toString(), clientId)
                 : new RegistryKey.OfRoute(node, filter.toString());
     }
 }

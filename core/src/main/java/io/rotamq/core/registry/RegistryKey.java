@@ -29,8 +29,8 @@ public sealed interface RegistryKey {
      */
     record OfRoute(String node, String filter) implements RegistryKey {}
 
-    /** A member of a group; leased unless its session is persistent. */
-    record OfMember(String node, String group, String clientId) implements RegistryKey {}
+    /** A worker of a group; leased unless its session is persistent. */
+    record OfWorker(String node, String group, String clientId) implements RegistryKey {}
 
     /** The owner of a client's session. */
     record OfOwner(String clientId) implements RegistryKey {}
@@ -46,7 +46,7 @@ public sealed interface RegistryKey {
         return switch (this) {
             case OfNode(String node) -> "n" + SEPARATOR + node;
             case OfRoute(String node, String filter) -> "r" + SEPARATOR + node + SEPARATOR + filter;
-            case OfMember(String node, String group, String clientId) ->
+            case OfWorker(String node, String group, String clientId) ->
                     "m" + SEPARATOR + node + SEPARATOR + group + SEPARATOR + clientId;
             case OfStore(String node) -> "d" + SEPARATOR + node;
             case OfMarker(String node) -> "a" + SEPARATOR + node;
@@ -63,7 +63,7 @@ public sealed interface RegistryKey {
         return switch (parts[0] + parts.length) {
             case "n2" -> new OfNode(parts[1]);
             case "r3" -> new OfRoute(parts[1], parts[2]);
-            case "m4" -> new OfMember(parts[1], parts[2], parts[3]);
+            case "m4" -> new OfWorker(parts[1], parts[2], parts[3]);
             case "d2" -> new OfStore(parts[1]);
             case "a2" -> new OfMarker(parts[1]);
             case "s2" -> new OfOwner(parts[1]);

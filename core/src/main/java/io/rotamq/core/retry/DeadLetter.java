@@ -72,7 +72,7 @@ public record DeadLetter(
                         userProperty("original-topic", original.topic().toString()),
                         userProperty("original-publisher", publisher),
                         userProperty("dead-letter-subscription", subscription),
-                        userProperty("dead-letter-consumer", failure.consumer()),
+                        userProperty("dead-letter-consumer", failure.worker()),
                         userProperty("dead-letter-reason", failure.reason().label()),
                         userProperty("dead-letter-attempts", Integer.toString(failure.attempts())),
                         failure.detail().isEmpty()
@@ -90,7 +90,7 @@ public record DeadLetter(
         return tracer.event(Step.DEAD_LETTER)
                 .topic(original.topic())
                 .group(subscription)
-                .client(failure.consumer())
+                .client(failure.worker())
                 .involving(publisher)
                 .with(Field.REASON, failure.reason().label())
                 .with(Field.ATTEMPT, failure.attempts())

@@ -34,7 +34,7 @@ public interface DeadLetterSink {
 
     /**
      * Gives a dead letter's original to a plain group alone. {@link Outcome#UNMATCHED} if the group
-     * has no member.
+     * has no worker.
      *
      * @param publisher client identifier of the original's publisher
      */

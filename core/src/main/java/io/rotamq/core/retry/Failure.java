@@ -4,20 +4,20 @@ package io.rotamq.core.retry;
  * The latest failed attempt to deliver a message.
  *
  * @param attempts failed so far, this one included
- * @param consumer client identifier of the consumer that had the message
+ * @param worker client identifier of the worker that had the message
  * @param charged false if the message only waited behind failing ones: it is delayed as after so
  *     many attempts, but never given up for it
- * @param detail the consumer's own words for the failure; empty if it gave none
- * @param request what the consumer has asked for
+ * @param detail the worker's own words for the failure; empty if it gave none
+ * @param request what the worker has asked for
  */
 public record Failure(
         int attempts,
         FailureReason reason,
-        String consumer,
+        String worker,
         boolean charged,
         String detail,
         Request request) {
-    /** What a consumer wants done with a job that it rejects. */
+    /** What a worker wants done with a job that it rejects. */
     public sealed interface Request {
         Request NONE = new None();
 
@@ -32,11 +32,11 @@ public record Failure(
     }
 
     public Failure(
-            int attempts, FailureReason reason, String consumer, boolean charged, String detail) {
-        this(attempts, reason, consumer, charged, detail, Request.NONE);
+            int attempts, FailureReason reason, String worker, boolean charged, String detail) {
+        this(attempts, reason, worker, charged, detail, Request.NONE);
     }
 
-    public Failure(int attempts, FailureReason reason, String consumer, boolean charged) {
-        this(attempts, reason, consumer, charged, "");
+    public Failure(int attempts, FailureReason reason, String worker, boolean charged) {
+        this(attempts, reason, worker, charged, "");
     }
 }

@@ -4,11 +4,11 @@ import java.util.Locale;
 
 /** Why a delivery attempt failed. */
 public enum FailureReason {
-    /** The consumer's connection ended before it acknowledged. */
+    /** The worker's connection ended before it acknowledged. */
     DISCONNECTED,
-    /** The consumer did not acknowledge in time. */
+    /** The worker did not acknowledge in time. */
     ACK_TIMEOUT,
-    /** The consumer answered with a reason code of 0x80 or above. */
+    /** The worker answered with a reason code of 0x80 or above. */
     REJECTED,
     /** An operator gave the job up. */
     SKIPPED;

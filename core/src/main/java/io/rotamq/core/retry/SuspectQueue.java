@@ -40,7 +40,7 @@ public final class SuspectQueue<T> {
     /**
      * Starts a job now, or in a later {@link #advance}.
      *
-     * @param mayOvertake whether its group lets it pass jobs that were sent to the member earlier
+     * @param mayOvertake whether its group lets it pass jobs that were sent to the worker earlier
      */
     public void offer(T job, Suspicion suspicion, boolean mayOvertake) {
         Held<T> next = new Held<>(job, suspicion);

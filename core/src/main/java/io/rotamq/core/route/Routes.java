@@ -8,9 +8,9 @@ import io.rotamq.core.port.SharingSettings;
 import io.rotamq.core.port.SharingSettings.GroupRules;
 import io.rotamq.core.retry.FailureCounts;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.GroupMembers;
 import io.rotamq.core.share.GroupPort.KeyOwnerResolver;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.GroupWorkers;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.source.BacklogSink;
 import io.rotamq.core.source.GroupSources;
 import io.rotamq.core.strategy.Grant;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * visible to every later match once the call returns, so the SUBACK can then be sent.
  */
 public final class Routes {
-    /** Held from the check of a group's member limit until the new member has joined. */
+    /** Held from the check of a group's worker limit until the new worker has joined. */
     private final Object admission = new Object();
 
     private final RecentWorkers workers = new RecentWorkers();
@@ -121,7 +121,7 @@ public final class Routes {
         return new Match(collector.shards, collector.peers, collector.groups);
     }
 
-    /** The group with that share name and filter; null if it has no member. */
+    /** The group with that share name and filter; null if it has no worker. */
     public @Nullable Group group(String shareName, TopicFilter filter) {
         FilterRoute.Entry entry = groups.get(identity(shareName, filter));
         return entry == null ? null : entry.group();
@@ -136,7 +136,7 @@ public final class Routes {
         return Math.floorMod(filter.hashCode() * 0x9E37_79B9 >>> 7, shards);
     }
 
-    /** Sends the backlog of a group, present or future, to a sink; null for its members again. */
+    /** Sends the backlog of a group, present or future, to a sink; null for its workers again. */
     public void divert(SubscriptionFilter filter, @Nullable BacklogSink sink, boolean queues) {
         sources.divert(filter.toString(), sink, queues);
         Group group = group(filter);
@@ -186,7 +186,7 @@ public final class Routes {
         trie.update(filter, route -> route == null ? null : route.withoutPeer(slot));
     }
 
-    /** Checks a group's member limit and joins it, without another shard's join in between. */
+    /** Checks a group's worker limit and joins it, without another shard's join in between. */
     public <T> T withAdmissionLock(Supplier<T> checkAndJoin) {
         synchronized (admission) {
             return checkAndJoin.get();
@@ -194,35 +194,35 @@ public final class Routes {
     }
 
     /** Adds a local session to a group, which is created if necessary. */
-    public Member join(SubscriptionFilter filter, Recipient session, Grant grant, KeyFilter keys) {
-        Member member =
+    public Worker join(SubscriptionFilter filter, Recipient session, Grant grant, KeyFilter keys) {
+        Worker worker =
                 admit(
                         filter,
                         session,
                         grant,
                         keys,
-                        created -> created.group().members().join(created));
-        announcer.present(member);
-        sources.membersChanged(member.group().toString());
-        return member;
+                        created -> created.group().workers().join(created));
+        announcer.present(worker);
+        sources.workersChanged(worker.group().toString());
+        return worker;
     }
 
     /**
      * Adds a session of any node to a group, which is created if necessary.
      *
-     * @param admits must {@linkplain GroupMembers#admit admit} the new member to its group
+     * @param admits must {@linkplain GroupWorkers#admit admit} the new worker to its group
      */
-    public Member admit(
+    public Worker admit(
             SubscriptionFilter filter,
             Recipient session,
             Grant grant,
             KeyFilter keys,
-            Consumer<Member> admits) {
+            Consumer<Worker> admits) {
         workers.add(session.clientId());
-        return addMember(filter, group -> member(group, session, grant, keys), admits);
+        return addWorker(filter, group -> worker(group, session, grant, keys), admits);
     }
 
-    /** Whether a client of this identifier is a member of a group, or was one lately. */
+    /** Whether a client of this identifier is a worker of a group, or was one lately. */
     public boolean isRecentWorker(String clientId) {
         return workers.contains(clientId);
     }
@@ -231,33 +231,33 @@ public final class Routes {
      * Keeps a group, which is created if necessary, from ending until the result {@linkplain #leave
      * leaves}.
      *
-     * @param stored whether the backlog is stored even if no member has a persistent session
+     * @param stored whether the backlog is stored even if no worker has a persistent session
      */
-    public Member admitPlaceholder(SubscriptionFilter filter, boolean stored) {
+    public Worker admitPlaceholder(SubscriptionFilter filter, boolean stored) {
         return admit(
                 filter,
                 new Recipient.Placeholder(null, "", stored),
                 Grant.of(1, false, false, 0, 0),
                 KeyFilter.of(List.of()),
-                added -> added.group().members().admit(added, Roster.ELSEWHERE));
+                added -> added.group().workers().admit(added, Roster.ELSEWHERE));
     }
 
-    private static Member member(Group group, Recipient session, Grant grant, KeyFilter keys) {
-        Member created = new Member(group, session, grant);
+    private static Worker worker(Group group, Recipient session, Grant grant, KeyFilter keys) {
+        Worker created = new Worker(group, session, grant);
         created.keys(keys);
         return created;
     }
 
-    /** Announces that a member has connected, disconnected or subscribed again. */
-    public void memberChanged(Member member) {
-        announcer.present(member);
-        sources.membersChanged(member.group().toString());
+    /** Announces that a worker has connected, disconnected or subscribed again. */
+    public void workerChanged(Worker worker) {
+        announcer.present(worker);
+        sources.workersChanged(worker.group().toString());
     }
 
     /** The settings that the group has, or would have if it existed. */
     public GroupSettings settingsOf(SubscriptionFilter filter) {
         Group group = group(filter);
-        return rulesOf(filter).settings(group == null ? null : group.members().choice());
+        return rulesOf(filter).settings(group == null ? null : group.workers().choice());
     }
 
     public OperatorRules rulesOf(SubscriptionFilter filter) {
@@ -282,15 +282,15 @@ public final class Routes {
         forEachGroup(
                 group -> {
                     GroupSettings before = group.settings();
-                    if (group.members().applyRules()) {
+                    if (group.workers().applyRules()) {
                         sink.accept(group, before);
                     }
                 });
     }
 
-    private Member addMember(
-            SubscriptionFilter filter, Function<Group, Member> member, Consumer<Member> joins) {
-        Member[] created = new Member[1];
+    private Worker addWorker(
+            SubscriptionFilter filter, Function<Group, Worker> worker, Consumer<Worker> joins) {
+        Worker[] created = new Worker[1];
         trie.update(
                 filter.filter(),
                 before -> {
@@ -298,7 +298,7 @@ public final class Routes {
                     FilterRoute.Entry entry = groups.get(identity(filter));
                     boolean isNew = entry == null;
                     FilterRoute.Entry of = entry == null ? createGroup(filter) : entry;
-                    created[0] = member.apply(of.group());
+                    created[0] = worker.apply(of.group());
                     joins.accept(created[0]);
                     // An existing group leaves the route, and so the epoch, unchanged.
                     return isNew ? route.with(of) : route;
@@ -315,20 +315,20 @@ public final class Routes {
         FilterRoute.Entry entry = new FilterRoute.Entry(nextGeneration(), group);
         groups.put(identity(filter), entry);
         // The rules may have changed before the group became visible to other threads.
-        group.members().follow(() -> rulesOf(filter));
+        group.workers().follow(() -> rulesOf(filter));
         group.takeSinkFrom(sources);
         return entry;
     }
 
-    /** Removes the member from its group; true if it was the last, which ends the group. */
-    public boolean leave(Member member) {
-        workers.add(member.recipient().clientId());
-        Group group = member.group();
+    /** Removes the worker from its group; true if it was the last, which ends the group. */
+    public boolean leave(Worker worker) {
+        workers.add(worker.recipient().clientId());
+        Group group = worker.group();
         boolean[] last = new boolean[1];
         trie.update(
                 group.filter(),
                 route -> {
-                    last[0] = group.members().leave(member);
+                    last[0] = group.workers().leave(worker);
                     if (!last[0]) {
                         return route;
                     }
@@ -336,9 +336,9 @@ public final class Routes {
                             groups.remove(identity(group.shareName(), group.filter()));
                     return route == null || entry == null ? route : route.without(entry);
                 });
-        if (member.recipient().isLocal()) {
-            announcer.left(member);
-            sources.membersChanged(group.toString());
+        if (worker.recipient().isLocal()) {
+            announcer.left(worker);
+            sources.workersChanged(group.toString());
         }
         return last[0];
     }
@@ -397,10 +397,10 @@ public final class Routes {
                     public void plain(TopicFilter filter, int shard, boolean subscribed) {}
 
                     @Override
-                    public void present(Member member) {}
+                    public void present(Worker worker) {}
 
                     @Override
-                    public void left(Member member) {}
+                    public void left(Worker worker) {}
                 };
 
         /** A shard has gained its first non-shared subscriber for a filter, or lost its last. */
@@ -411,10 +411,10 @@ public final class Routes {
          */
         default void persistent(TopicFilter filter, int change) {}
 
-        /** A member has joined, or its options or connection status have changed. */
-        void present(Member member);
+        /** A worker has joined, or its options or connection status have changed. */
+        void present(Worker worker);
 
-        /** A member has left its group. */
-        void left(Member member);
+        /** A worker has left its group. */
+        void left(Worker worker);
     }
 }

@@ -7,7 +7,7 @@ import io.rotamq.core.latency.LatencyRecorder;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.source.DeliveryListener;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Pubrel;
@@ -169,7 +169,7 @@ public final class AckHandler {
         if (delivery.credited) {
             outbox.returnCredit();
         }
-        if (delivery.member != null && delivery.member.limit().isSet()) {
+        if (delivery.worker != null && delivery.worker.limit().isSet()) {
             session.groups.creditAvailable();
         }
         if (!returned) {
@@ -183,10 +183,10 @@ public final class AckHandler {
             LatencyRecorder latencies = session.port.meter().latencies();
             int elapsed = (int) latencies.now() - delivery.sentAt;
             latencies.record(Latency.ACK, elapsed);
-            Member member = delivery.member;
-            if (member != null) {
-                boolean oldest = delivery.previous == null || delivery.previous.member != member;
-                member.jobTimes().completed(latencies.now(), elapsed, oldest);
+            Worker worker = delivery.worker;
+            if (worker != null) {
+                boolean oldest = delivery.previous == null || delivery.previous.worker != worker;
+                worker.jobTimes().completed(latencies.now(), elapsed, oldest);
             }
         }
         if (session.state().isTraced(delivery.message)) {
@@ -199,16 +199,16 @@ public final class AckHandler {
 
     private static void count(
             Session session, InflightDelivery delivery, ReasonCode reasonCode, boolean returned) {
-        Member member = delivery.member;
+        Worker worker = delivery.worker;
         if (reasonCode.isError()) {
             if (!returned) {
-                session.outbox.sender.drop(DropReason.NEGATIVE_ACK, member, delivery.message);
+                session.outbox.sender.drop(DropReason.NEGATIVE_ACK, worker, delivery.message);
             }
-            if (member != null) {
-                member.counters().countRefused();
+            if (worker != null) {
+                worker.counters().countRefused();
             }
-        } else if (member != null) {
-            member.counters().countAcknowledged();
+        } else if (worker != null) {
+            worker.counters().countAcknowledged();
         }
     }
 }

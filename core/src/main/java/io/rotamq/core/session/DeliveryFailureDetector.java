@@ -18,7 +18,7 @@ import io.rotamq.core.retry.SuspectQueue;
 import io.rotamq.core.retry.Suspicion;
 import io.rotamq.core.session.InflightDelivery.Stage;
 import io.rotamq.core.share.DispatchFence;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UserProperties;
@@ -26,8 +26,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects a group member's failed delivery attempts: a rejection, an acknowledgement that is
- * overdue, and the message that most likely ended a connection. Owned by the session's shard.
+ * Detects a worker's failed delivery attempts: a rejection, an acknowledgement that is overdue, and
+ * the message that most likely ended a connection. Owned by the session's shard.
  *
  * <p>Only one delivery fails per connection, so that prefetched messages do not share the fate of a
  * poison message ({@link LikeliestCause}). All of them become suspects, and a lost connection gives
@@ -85,9 +85,9 @@ final class DeliveryFailureDetector implements SuspectQueue.Jobs<DeliveryFailure
     }
 
     /** Sends a group's delivery, now or when the connection's suspects allow it. */
-    void send(Connection to, InflightDelivery delivery, Member member) {
-        int limit = member.group().settings().retry().maximumAttempts();
-        String group = member.group().toString();
+    void send(Connection to, InflightDelivery delivery, Worker worker) {
+        int limit = worker.group().settings().retry().maximumAttempts();
+        String group = worker.group().toString();
         int failures = limit > 0 || numbersAttempts ? counts.failures(group, delivery.message) : 0;
         boolean suspected = limit > 0 && counts.isSuspect(group, delivery.message);
         if (!suspected && !hasSuspects()) {
@@ -120,11 +120,11 @@ final class DeliveryFailureDetector implements SuspectQueue.Jobs<DeliveryFailure
         if (!isRunning(pending) || delivery.stage != Stage.PUBLISHED) {
             return;
         }
-        Member member = Objects.requireNonNull(delivery.member);
+        Worker worker = Objects.requireNonNull(delivery.worker);
         // The group drops what has expired before its first sending [MQTT-3.3.2-5].
         boolean expired = !pending.dup() && delivery.message.isExpired(port.now());
-        if (expired || (delivery.qos == 1 && member.hasLeft() && !member.group().hasEnded())) {
-            session.outbox.unfinished().giveBack(member, delivery);
+        if (expired || (delivery.qos == 1 && worker.hasLeft() && !worker.group().hasEnded())) {
+            session.outbox.unfinished().giveBack(worker, delivery);
             session.outbox.returnCredit();
         } else {
             transmit(pending.to(), delivery, pending.dup(), pending.failures());
@@ -160,7 +160,7 @@ final class DeliveryFailureDetector implements SuspectQueue.Jobs<DeliveryFailure
     }
 
     /**
-     * Disconnects a member whose acknowledgement is overdue. Polled, so that a delivery needs no
+     * Disconnects a worker whose acknowledgement is overdue. Polled, so that a delivery needs no
      * timer and a timeout that is set later applies to a worker that hangs already.
      *
      * @return whether to poll again
@@ -197,10 +197,10 @@ final class DeliveryFailureDetector implements SuspectQueue.Jobs<DeliveryFailure
     }
 
     private static long ackTimeout(InflightDelivery delivery) {
-        Member member = delivery.member;
-        return member == null || !delivery.isOnWire()
+        Worker worker = delivery.worker;
+        return worker == null || !delivery.isOnWire()
                 ? 0
-                : member.group().settings().retry().ackTimeout();
+                : worker.group().settings().retry().ackTimeout();
     }
 
     /** The connection is about to end through no fault of its deliveries. */
@@ -226,11 +226,11 @@ final class DeliveryFailureDetector implements SuspectQueue.Jobs<DeliveryFailure
         timed = null;
         timedOut = false;
         givenBack = false;
-        Member member = failed == null ? null : failed.member;
-        if (failed == null || member == null || member.group().hasEnded()) {
+        Worker worker = failed == null ? null : failed.worker;
+        if (failed == null || worker == null || worker.group().hasEnded()) {
             return;
         }
-        RetryPolicy policy = member.group().settings().retry();
+        RetryPolicy policy = worker.group().settings().retry();
         if (reason == FailureReason.DISCONNECTED) {
             suspectAll();
             int failures = counts.failures(subscription(failed), failed.message);
@@ -238,9 +238,9 @@ final class DeliveryFailureDetector implements SuspectQueue.Jobs<DeliveryFailure
                 return;
             }
         }
-        boolean mayBeOvertaken = member.group().ordersByKey() || !member.group().hasAffinity();
+        boolean mayBeOvertaken = worker.group().ordersByKey() || !worker.group().hasAffinity();
         if (reason == FailureReason.ACK_TIMEOUT && mayBeOvertaken) {
-            deferNeighbours(member, failed, unfinished);
+            deferNeighbours(worker, failed, unfinished);
         }
         Failure failure =
                 new Failure(
@@ -257,21 +257,21 @@ final class DeliveryFailureDetector implements SuspectQueue.Jobs<DeliveryFailure
                         && (policy.isExhausted(failure.attempts())
                                 || policy.delayAfter(failure.attempts()) > 0);
         if (withdrawn || failure.attempts() >= REPEATED) {
-            log(member, failed, failure);
+            log(worker, failed, failure);
         }
         if (withdrawn) {
             withdrawnEpoch = session.window().epoch();
-            unfinished.withdraw(member, failed, failure);
+            unfinished.withdraw(worker, failed, failure);
         }
     }
 
     private void suspectAll() {
         for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
-            Member member = o.member;
-            if (member != null
+            Worker worker = o.worker;
+            if (worker != null
                     && o.isOnWire()
-                    && !member.hasLeft()
-                    && member.group().settings().retry().maximumAttempts() > 0) {
+                    && !worker.hasLeft()
+                    && worker.group().settings().retry().maximumAttempts() > 0) {
                 counts.setSuspect(subscription(o), o.message, true);
             }
         }
@@ -282,14 +282,14 @@ final class DeliveryFailureDetector implements SuspectQueue.Jobs<DeliveryFailure
      * group's other messages without being charged, since they would fill every new window.
      */
     private void deferNeighbours(
-            Member member, InflightDelivery failed, UnfinishedDeliveries unfinished) {
+            Worker worker, InflightDelivery failed, UnfinishedDeliveries unfinished) {
         for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
-            boolean neighbour = o.member == member && o != failed && o.qos == 1 && o.isOnWire();
+            boolean neighbour = o.worker == worker && o != failed && o.qos == 1 && o.isOnWire();
             int earlier =
                     neighbour ? counts.countUnacknowledged(subscription(o), o.message) - 1 : 0;
             if (earlier > 0) {
                 unfinished.withdrawOnly(
-                        member,
+                        worker,
                         o,
                         new Failure(earlier, FailureReason.ACK_TIMEOUT, session.clientId(), false));
             }
@@ -298,12 +298,12 @@ final class DeliveryFailureDetector implements SuspectQueue.Jobs<DeliveryFailure
 
     /** Returns a rejected delivery to its group; false if the group discards it. */
     boolean rejected(InflightDelivery delivery, JobResult result, UnfinishedDeliveries unfinished) {
-        Member member = delivery.member;
-        if (member == null || discards(member.group().settings(), result)) {
+        Worker worker = delivery.worker;
+        if (worker == null || discards(worker.group().settings(), result)) {
             return false;
         }
         if (result.isGivenBack() && result.delay() <= 0) {
-            unfinished.giveBack(member, delivery);
+            unfinished.giveBack(worker, delivery);
             return true;
         }
         boolean charged = !result.isGivenBack();
@@ -323,9 +323,9 @@ final class DeliveryFailureDetector implements SuspectQueue.Jobs<DeliveryFailure
                             default -> new Failure.Request.Retry(result.delay());
                         });
         if (failure.attempts() >= REPEATED) {
-            log(member, delivery, failure);
+            log(worker, delivery, failure);
         }
-        unfinished.withdrawOnly(member, delivery, failure);
+        unfinished.withdrawOnly(worker, delivery, failure);
         return true;
     }
 
@@ -342,11 +342,11 @@ final class DeliveryFailureDetector implements SuspectQueue.Jobs<DeliveryFailure
         return counts.countFailure(subscription(failed), failed.message);
     }
 
-    private void log(Member member, InflightDelivery failed, Failure failure) {
+    private void log(Worker worker, InflightDelivery failed, Failure failure) {
         port.meter()
                 .event(
                         FAILING,
-                        member.group(),
+                        worker.group(),
                         "attempt %s (%s) by %s, publisher %s, topic %s"
                                 .formatted(
                                         failure.attempts(),
@@ -370,20 +370,20 @@ final class DeliveryFailureDetector implements SuspectQueue.Jobs<DeliveryFailure
         }
         LikeliestCause<InflightDelivery> cause = new LikeliestCause<>();
         for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
-            // A member that has unsubscribed leaves on purpose, whatever it still holds.
-            boolean suspect = o.isOnWire() && (o.member == null || !o.member.hasLeft());
+            // A worker that has unsubscribed leaves on purpose, whatever it still holds.
+            boolean suspect = o.isOnWire() && (o.worker == null || !o.worker.hasLeft());
             cause.consider(o, suspect ? counts.countUnacknowledged(subscription(o), o.message) : 0);
         }
         InflightDelivery likeliest = cause.result();
         Pending known = suspects == null ? null : suspects.runningSuspect();
-        return likeliest == null || likeliest.member == null || known == null
+        return likeliest == null || likeliest.worker == null || known == null
                 ? likeliest
                 : known.delivery();
     }
 
     private boolean hasSharedInFlight() {
         for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
-            if (o.member != null) {
+            if (o.worker != null) {
                 return true;
             }
         }
@@ -391,6 +391,6 @@ final class DeliveryFailureDetector implements SuspectQueue.Jobs<DeliveryFailure
     }
 
     private String subscription(InflightDelivery delivery) {
-        return delivery.member == null ? session.clientId() : delivery.member.group().toString();
+        return delivery.worker == null ? session.clientId() : delivery.worker.group().toString();
     }
 }

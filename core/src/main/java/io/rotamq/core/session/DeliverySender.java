@@ -14,8 +14,8 @@ import io.rotamq.core.session.InflightDelivery.Stage;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.session.SessionChange.Disposition;
 import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Member;
 import io.rotamq.core.share.MessageStore;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.trace.TraceEvent;
@@ -94,7 +94,7 @@ final class DeliverySender {
         if (tracer.isOn()) {
             List<String> groups =
                     session.subscriptions().stream()
-                            .filter(each -> each.member() != null)
+                            .filter(each -> each.worker() != null)
                             .map(each -> each.filter().toString())
                             .toList();
             tracer.event(type)
@@ -135,18 +135,18 @@ final class DeliverySender {
      */
     void send(Connection to, QueuedDelivery next, boolean replayed) {
         int qos = next.qos();
-        Member member = next.member();
+        Worker worker = next.worker();
         DropReason reason = dropReason(to, next.message(), next.grant());
         if (reason != null) {
-            drop(reason, member, next.message());
+            drop(reason, worker, next.message());
             if (qos > 0) {
                 quota.addSpare();
             }
             end(next);
             return;
         }
-        if (member != null) {
-            member.counters().countDelivered();
+        if (worker != null) {
+            worker.counters().countDelivered();
         }
         if (!replayed) {
             recordLatency(next.message());
@@ -163,7 +163,7 @@ final class DeliverySender {
     }
 
     /** Sends a group's QoS 1 or 2 message that is not stored; false if it needs {@link #send}. */
-    boolean trySend(Member member, Grant grant, Message message, @Nullable KeyLock keyLock) {
+    boolean trySend(Worker worker, Grant grant, Message message, @Nullable KeyLock keyLock) {
         Connection to = connection;
         if (to == null
                 || state.writer.isDurable()
@@ -171,11 +171,11 @@ final class DeliverySender {
                 || dropReason(to, message, grant) != null) {
             return false;
         }
-        member.counters().countDelivered();
+        worker.counters().countDelivered();
         recordLatency(message);
         InflightDelivery delivery =
                 new InflightDelivery(
-                        message, grant, member, keyLock, null, inflight.nextId(), false);
+                        message, grant, worker, keyLock, null, inflight.nextId(), false);
         state.apply(SessionChange.Unstored.SENT, delivery);
         transmitWhenCommitted(to, delivery);
         return true;
@@ -236,7 +236,7 @@ final class DeliverySender {
     /**
      * A stored QoS 2 delivery is sent only after its record and its message are committed;
      * otherwise a crash could duplicate it. A group's waits for its publish even if it is not
-     * stored: the publisher would repeat that after a crash, and another member would get it. Later
+     * stored: the publisher would repeat that after a crash, and another worker would get it. Later
      * QoS 1 and 2 deliveries wait behind it, to keep their order.
      */
     private void transmitWhenCommitted(Connection to, InflightDelivery delivery) {
@@ -263,7 +263,7 @@ final class DeliverySender {
         if (ref != null) {
             return ref.stored().isConfirmed() ? null : ref.stored();
         }
-        StoredMessage stored = delivery.member == null ? null : delivery.message.stored();
+        StoredMessage stored = delivery.worker == null ? null : delivery.message.stored();
         return stored == null || stored.isConfirmed() || stored.hasFailed() ? null : stored;
     }
 
@@ -304,11 +304,11 @@ final class DeliverySender {
     }
 
     private void transmitUnlessHeld(Connection to, InflightDelivery delivery) {
-        Member member = delivery.member;
+        Worker worker = delivery.worker;
         // Until some message has failed, no delivery is a suspect or a later attempt.
-        if (member != null
+        if (worker != null
                 && (session.outbox.hasSuspects() || !session.failureCounts().isEmpty())) {
-            session.outbox.failures().send(to, delivery, member);
+            session.outbox.failures().send(to, delivery, worker);
         } else {
             transmit(to, delivery, delivery.sent);
         }
@@ -330,7 +330,7 @@ final class DeliverySender {
         long expiry = remainingExpiry(message);
         if (!to.fits(message.publish(), expiry, delivery.grant.identifiers())) {
             state.execute(new SessionChange.Finished(delivery, Disposition.DONE));
-            drop(DropReason.TOO_LARGE, delivery.member, message);
+            drop(DropReason.TOO_LARGE, delivery.worker, message);
             quota.addSpare();
             end(delivery.keyLock);
             return;
@@ -348,11 +348,11 @@ final class DeliverySender {
     }
 
     /** Counts a message as dropped. */
-    void drop(DropReason reason, @Nullable Member member, Message message) {
-        if (member == null) {
+    void drop(DropReason reason, @Nullable Worker worker, Message message) {
+        if (worker == null) {
             port.meter().dropMessage(reason, session, message, session.clientId());
         } else {
-            member.drop(reason, port.meter(), message);
+            worker.drop(reason, port.meter(), message);
         }
     }
 
@@ -386,19 +386,19 @@ final class DeliverySender {
         Message message = delivery.message;
         delivery.sentAt = (int) port.meter().latencies().now();
         if (state.isTraced(message)) {
-            state.trace(message, delivery.grant, delivery.member)
+            state.trace(message, delivery.grant, delivery.worker)
                     .sent(delivery.packetId, dup, delivery.retain());
         }
-        Member member = delivery.member;
+        Worker worker = delivery.worker;
         to.publish(
-                explicit == null || member == null
+                explicit == null || worker == null
                         ? publish
                         : explicit.register(
                                 to,
                                 delivery.packetId,
                                 delivery.qos,
                                 delivery.grant,
-                                member,
+                                worker,
                                 publish),
                 delivery.packetId,
                 delivery.qos,

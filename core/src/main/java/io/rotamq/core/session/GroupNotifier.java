@@ -4,7 +4,7 @@ import io.rotamq.core.job.ExplicitDeliveries;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -36,26 +36,26 @@ final class GroupNotifier {
     /** Updates the groups' rotations after the session has connected or disconnected. */
     void refreshRotations() {
         forEach(
-                member -> {
-                    member.group().members().refresh(member);
-                    routes.memberChanged(member);
+                worker -> {
+                    worker.group().workers().refresh(worker);
+                    routes.workerChanged(worker);
                 });
     }
 
     /**
-     * Asks each group with a backlog to dispatch again, because its available members have changed.
+     * Asks each group with a backlog to dispatch again, because its available workers have changed.
      */
     void requestDispatch() {
         forEach(
-                member -> {
-                    if (member.group().pending() > 0) {
-                        port.requestDispatch(member.group());
+                worker -> {
+                    if (worker.group().pending() > 0) {
+                        port.requestDispatch(worker.group());
                     }
                 });
     }
 
     /**
-     * Tells the groups with a backlog, on this node and others, that the member has credit again.
+     * Tells the groups with a backlog, on this node and others, that the worker has credit again.
      */
     void creditAvailable() {
         forEach(this::creditAvailable);
@@ -66,73 +66,73 @@ final class GroupNotifier {
     int windowWanted() {
         int wanted = port.settings().sessions().maximumInflight();
         for (Subscription subscription : subscriptions.values()) {
-            Member member = subscription.member();
-            wanted = member == null ? wanted : Math.max(wanted, maximumInflight(member));
+            Worker worker = subscription.worker();
+            wanted = worker == null ? wanted : Math.max(wanted, maximumInflight(worker));
         }
         return wanted;
     }
 
     /**
-     * Gives each member its group's {@code max-inflight}. A window never shrinks during a
-     * connection, so in one that was widened the other members are held to the session's limit.
+     * Gives each worker its group's {@code max-inflight}. A window never shrinks during a
+     * connection, so in one that was widened the other workers are held to the session's limit.
      *
      * @return whether a limit has changed
      */
-    boolean limitMembers(int window) {
+    boolean limitWorkers(int window) {
         boolean changed = false;
         for (Subscription subscription : subscriptions.values()) {
-            Member member = subscription.member();
-            if (member != null) {
-                changed |= limit(member, window);
+            Worker worker = subscription.worker();
+            if (worker != null) {
+                changed |= limit(worker, window);
             }
         }
         return changed;
     }
 
-    /** The same for one member, which a session with many groups must not visit all for. */
-    void limitMember(Member member, int window) {
-        if (limit(member, window)) {
-            routes.memberChanged(member);
-            creditAvailable(member);
+    /** The same for one worker, which a session with many groups must not visit all for. */
+    void limitWorker(Worker worker, int window) {
+        if (limit(worker, window)) {
+            routes.workerChanged(worker);
+            creditAvailable(worker);
         }
     }
 
-    private boolean limit(Member member, int window) {
-        int maximum = maximumInflight(member);
-        return member.limit().set(maximum < window ? maximum : 0);
+    private boolean limit(Worker worker, int window) {
+        int maximum = maximumInflight(worker);
+        return worker.limit().set(maximum < window ? maximum : 0);
     }
 
-    private void creditAvailable(Member member) {
-        routes.sources().creditAvailable(member.group().toString());
-        if (member.group().pending() > 0) {
-            port.requestDispatch(member);
+    private void creditAvailable(Worker worker) {
+        routes.sources().creditAvailable(worker.group().toString());
+        if (worker.group().pending() > 0) {
+            port.requestDispatch(worker);
         }
     }
 
-    int maximumInflight(Member member) {
-        int own = member.group().settings().get(GroupOption.MAX_INFLIGHT);
+    int maximumInflight(Worker worker) {
+        int own = worker.group().settings().get(GroupOption.MAX_INFLIGHT);
         return own > 0 ? own : port.settings().sessions().maximumInflight();
     }
 
-    /** Tells other nodes and the groups that the members' windows have changed. */
+    /** Tells other nodes and the groups that the workers' windows have changed. */
     void windowsChanged() {
-        forEach(routes::memberChanged);
+        forEach(routes::workerChanged);
         creditAvailable();
     }
 
-    /** Publishes the members' job times; once a second while deliveries are in flight. */
+    /** Publishes the workers' job times; once a second while deliveries are in flight. */
     void measureJobs(long now, InflightTable inflight) {
         ExplicitDeliveries explicit = session.outbox.sender.explicit;
         for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
-            if (o.member != null && o.isOnWire()) {
+            if (o.worker != null && o.isOnWire()) {
                 LongUnaryOperator silence =
                         explicit == null
                                 ? LongUnaryOperator.identity()
                                 : explicit.silence(o.packetId);
-                o.member.jobTimes().observe(now, (int) now - o.sentAt, o.message.age(now), silence);
+                o.worker.jobTimes().observe(now, (int) now - o.sentAt, o.message.age(now), silence);
             }
         }
-        forEach(member -> member.jobTimes().publish(now));
+        forEach(worker -> worker.jobTimes().publish(now));
     }
 
     /** Other nodes were told that the session has no credit, and must be told when it has. */
@@ -154,15 +154,15 @@ final class GroupNotifier {
     List<Group> orderedGroups() {
         List<Group> groups = new ArrayList<>(0);
         forEach(
-                member -> {
-                    if (member.group().hasAffinity()) {
-                        groups.add(member.group());
+                worker -> {
+                    if (worker.group().hasAffinity()) {
+                        groups.add(worker.group());
                     }
                 });
         return groups;
     }
 
-    private void forEach(Consumer<Member> sink) {
-        subscriptions.forEachMember(sink);
+    private void forEach(Consumer<Worker> sink) {
+        subscriptions.forEachWorker(sink);
     }
 }

@@ -3,8 +3,8 @@ package io.rotamq.core.session;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Member;
 import io.rotamq.core.share.RedeliveryOffer;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.source.DeliveryListener;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
@@ -31,8 +31,8 @@ final class InflightDelivery {
     /** Whether it is a retained message for a new subscription. */
     final boolean replayed;
 
-    /** The group member that it was dispatched to; null for a non-shared subscription. */
-    final @Nullable Member member;
+    /** The worker that it was dispatched to; null for a non-shared subscription. */
+    final @Nullable Worker worker;
 
     /** The lock on its routing key, held until the delivery ends; null if there is none. */
     final @Nullable KeyLock keyLock;
@@ -51,7 +51,7 @@ final class InflightDelivery {
     /** Whether it uses a credit of the current connection, which is returned when it completes. */
     boolean credited = true;
 
-    /** Set while the client is offline and the group may give the message to another member. */
+    /** Set while the client is offline and the group may give the message to another worker. */
     @Nullable RedeliveryOffer offer;
 
     /** Set if the message comes from a group's source, such as a stream. */
@@ -67,7 +67,7 @@ final class InflightDelivery {
         this(
                 queued.message(),
                 queued.grant(),
-                queued.member(),
+                queued.worker(),
                 queued.keyLock(),
                 ref,
                 packetId,
@@ -77,14 +77,14 @@ final class InflightDelivery {
     InflightDelivery(
             Message message,
             Grant grant,
-            @Nullable Member member,
+            @Nullable Worker worker,
             @Nullable KeyLock keyLock,
             @Nullable MessageRef ref,
             int packetId,
             boolean replayed) {
         this.message = message;
         this.grant = grant;
-        this.member = member;
+        this.worker = worker;
         this.keyLock = keyLock;
         this.ref = ref;
         this.qos = (byte) grant.qosOf(message);
@@ -97,7 +97,7 @@ final class InflightDelivery {
     }
 
     QueuedDelivery asQueued() {
-        return new QueuedDelivery(message, grant, member, keyLock, ref);
+        return new QueuedDelivery(message, grant, worker, keyLock, ref);
     }
 
     /** Whether it was sent and occupies the window of the current connection. */

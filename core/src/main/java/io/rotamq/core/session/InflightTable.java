@@ -66,7 +66,7 @@ final class InflightTable {
     int sharedOnWire() {
         int count = 0;
         for (InflightDelivery o = first; o != null; o = o.next) {
-            count += o.member != null && o.isOnWire() ? 1 : 0;
+            count += o.worker != null && o.isOnWire() ? 1 : 0;
         }
         return count;
     }
@@ -131,15 +131,15 @@ final class InflightTable {
         if (size == 0) {
             longestProbe = 0;
         }
-        // A group member's window empties and refills all the time; its session trims periodically.
-        if (delivery.member == null || delivery.listener != null) {
+        // A worker's window empties and refills all the time; its session trims periodically.
+        if (delivery.worker == null || delivery.listener != null) {
             trim();
         }
     }
 
     private static void count(InflightDelivery delivery, int change) {
-        if (delivery.member != null) {
-            delivery.member.limit().add(change);
+        if (delivery.worker != null) {
+            delivery.worker.limit().add(change);
         }
     }
 

@@ -50,7 +50,7 @@ final class MigratingDeliveries {
     }
 
     /**
-     * Adds all deliveries to the snapshot, in order. Those that other members have taken are
+     * Adds all deliveries to the snapshot, in order. Those that other workers have taken are
      * removed instead, and open offers are cancelled.
      */
     void addTo(SnapshotBuilder builder) {
@@ -62,8 +62,8 @@ final class MigratingDeliveries {
             } else {
                 unfinished.removeTaken(o);
             }
-            if (offer != null && o.member != null) {
-                port.requestDispatch(o.member.group());
+            if (offer != null && o.worker != null) {
+                port.requestDispatch(o.worker.group());
             }
         }
         queue.forEach(each -> addQueued(builder, each));
@@ -94,7 +94,7 @@ final class MigratingDeliveries {
      */
     void excludeNonSharedFromSnapshot() {
         if (session.outbox.snapshotted != null) {
-            session.outbox.snapshotted.removeIf(queued -> queued.member() == null);
+            session.outbox.snapshotted.removeIf(queued -> queued.worker() == null);
         }
     }
 
@@ -114,7 +114,7 @@ final class MigratingDeliveries {
     void queueAhead(
             HeldMessages held, int rank, List<Message> forwarded, Predicate<Message> deliver) {
         List<QueuedDelivery> waiting =
-                queue.select(each -> each.member() == null && held.isBehind(each.message(), rank));
+                queue.select(each -> each.worker() == null && held.isBehind(each.message(), rank));
         Map<Long, List<QueuedDelivery>> byIdentity = new LinkedHashMap<>();
         Map<String, NavigableSet<Long>> byPublisher = new HashMap<>();
         for (QueuedDelivery each : waiting) {
@@ -158,7 +158,7 @@ final class MigratingDeliveries {
         if (held == null) {
             return EarlierOwners.NONE;
         }
-        List<QueuedDelivery> plain = queue.select(each -> each.member() == null);
+        List<QueuedDelivery> plain = queue.select(each -> each.worker() == null);
         return held.handOn(plain.stream().map(QueuedDelivery::message).toList(), port.now());
     }
 
@@ -185,7 +185,7 @@ final class MigratingDeliveries {
                         record.waiting(),
                         port.now());
         held.postpone(port.now());
-        for (QueuedDelivery each : queue.select(queued -> queued.member() == null)) {
+        for (QueuedDelivery each : queue.select(queued -> queued.worker() == null)) {
             Message message = each.message();
             // A message from a page has a new sequence number too, but only released ones are
             // paged.
@@ -210,7 +210,7 @@ final class MigratingDeliveries {
     /** After a crash, the copy that loses a migration forwards its whole queue to the other. */
     void renewReceipts(Receipts receipts, int lowestQos) {
         for (QueuedDelivery delivery :
-                queue.select(each -> each.member() == null && each.qos() >= lowestQos)) {
+                queue.select(each -> each.worker() == null && each.qos() >= lowestQos)) {
             receipts.add(session.storeId(), delivery.message().identity(), 0);
             if (delivery.qos() == 2 && delivery.ref() != null) {
                 receipts.put(
@@ -262,17 +262,17 @@ final class MigratingDeliveries {
     void pageNonShared() {
         List<InflightDelivery> unacknowledged = new ArrayList<>();
         for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
-            if (o.member == null && o.qos == 1 && o.ref != null) {
+            if (o.worker == null && o.qos == 1 && o.ref != null) {
                 unacknowledged.add(o);
             }
         }
-        List<QueuedDelivery> plain = queue.select(each -> each.member() == null);
+        List<QueuedDelivery> plain = queue.select(each -> each.worker() == null);
         if (queue.pages() != null || !plain.isEmpty() || !unacknowledged.isEmpty()) {
             page(unacknowledged.stream().map(InflightDelivery::asQueued).toList(), plain);
         }
         unacknowledged.forEach(
                 each -> state.execute(new SessionChange.Finished(each, Disposition.DONE)));
-        unfinished.dequeue(each -> each.member() == null, Disposition.DONE);
+        unfinished.dequeue(each -> each.worker() == null, Disposition.DONE);
     }
 
     private void page(List<QueuedDelivery> unacknowledged, List<QueuedDelivery> queued) {
@@ -297,7 +297,7 @@ final class MigratingDeliveries {
         snapshot.delivery(
                 delivery.message,
                 SessionRecordWriter.options(delivery.grant, delivery.replayed),
-                SessionRecordWriter.group(delivery.member),
+                SessionRecordWriter.group(delivery.worker),
                 delivery.stage == InflightDelivery.Stage.RELEASED
                         ? DeliveryRecord.Stage.RELEASED
                         : DeliveryRecord.Stage.PUBLISHED,
@@ -308,7 +308,7 @@ final class MigratingDeliveries {
         snapshot.delivery(
                 queued.message(),
                 SessionRecordWriter.options(queued.grant(), false),
-                SessionRecordWriter.group(queued.member()),
+                SessionRecordWriter.group(queued.worker()),
                 DeliveryRecord.Stage.QUEUED,
                 0);
     }

@@ -13,8 +13,8 @@ import io.rotamq.core.session.InflightDelivery.Stage;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.share.DispatchFence;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Member;
 import io.rotamq.core.share.RedeliveryOffer;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.Details;
@@ -209,7 +209,7 @@ final class Outbox {
     }
 
     /**
-     * Marks the window offline, so that groups choose other members. Call after returning messages.
+     * Marks the window offline, so that groups choose other workers. Call after returning messages.
      */
     void close() {
         quota.close();
@@ -390,8 +390,8 @@ final class Outbox {
         if (queue.isEmpty()) {
             return false;
         }
-        Member member = queue.first().member();
-        return member == null ? !isHeld(queue.first().message()) : member.limit().allowsSending();
+        Worker worker = queue.first().worker();
+        return worker == null ? !isHeld(queue.first().message()) : worker.limit().allowsSending();
     }
 
     /**
@@ -422,7 +422,7 @@ final class Outbox {
     }
 
     void sendFirst(Connection to, QueuedDelivery next) {
-        if (next.member() != null) {
+        if (next.worker() != null) {
             schedulePurge();
         }
         sender.send(to, next, false);

@@ -35,7 +35,7 @@ final class QueueLimits {
     /** Whether the session is ending because of its queue. */
     private boolean full;
 
-    /** Read by every shard that chooses among the members of a group. */
+    /** Read by every shard that chooses among the workers of a group. */
     private volatile boolean refusesShared;
 
     QueueLimits(Session session, SessionPort port, SessionState state, DeliverySender sender) {
@@ -79,24 +79,24 @@ final class QueueLimits {
     void add(QueuedDelivery delivery) {
         if (port.memory().isCritical()) {
             // Local publishers were refused long before; this bounds what other nodes forward.
-            sender.drop(DropReason.MEMORY, delivery.member(), delivery.message());
+            sender.drop(DropReason.MEMORY, delivery.worker(), delivery.message());
             sender.end(delivery);
             return;
         }
         long length = queue.totalSize();
         long bytes = queue.totalBytes();
         if (queue.pages() == null
-                && delivery.member() == null
+                && delivery.worker() == null
                 && shouldPage(length, delivery.message())) {
             queue.beginPaging(new SessionPages(session, List.of()));
         }
         SessionChange.Queued queued = SessionCommands.queue(state, delivery);
         state.execute(queued);
         if (state.isTraced(delivery.message())) {
-            state.trace(delivery.message(), delivery.grant(), delivery.member())
+            state.trace(delivery.message(), delivery.grant(), delivery.worker())
                     .queued(session.isOnline());
         }
-        if (delivery.member() != null && leavesSharedToGroup()) {
+        if (delivery.worker() != null && leavesSharedToGroup()) {
             refusesShared = isFullForShared();
         } else {
             makeRoom(queued.delivery(), maximumLength(), maximumBytes(bytes));
@@ -321,7 +321,7 @@ final class QueueLimits {
     private boolean isEvictable(QueuedDelivery oldest) {
         long remaining = queue.bytes() - oldest.message().size();
         return remaining >= port.memory().guaranteed(session.isOnline())
-                && (oldest.member() != null || port.settings().sessions().dropOldest());
+                && (oldest.worker() != null || port.settings().sessions().dropOldest());
     }
 
     void dropTooOld() {
@@ -348,7 +348,7 @@ final class QueueLimits {
         }
         state.execute(new SessionChange.Dequeued(deliveries, Disposition.DONE));
         for (QueuedDelivery each : deliveries) {
-            sender.drop(reason, each.member(), each.message());
+            sender.drop(reason, each.worker(), each.message());
             sender.end(each.keyLock());
         }
     }

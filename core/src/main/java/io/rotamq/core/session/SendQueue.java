@@ -5,7 +5,7 @@ import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.paging.ExpiryWatch;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import java.util.ArrayDeque;
@@ -67,14 +67,14 @@ final class SendQueue {
     /**
      * A delivery that has not been sent yet.
      *
-     * @param member the member that the group chose; null for a non-shared subscription
+     * @param worker the worker that the group chose; null for a non-shared subscription
      * @param keyLock the lock on its routing key; null if there is none
      * @param ref its reference to the stored message; null if the delivery is not stored
      */
     record QueuedDelivery(
             Message message,
             Grant grant,
-            @Nullable Member member,
+            @Nullable Worker worker,
             @Nullable KeyLock keyLock,
             @Nullable MessageRef ref) {
         int qos() {
@@ -84,7 +84,7 @@ final class SendQueue {
         QueuedDelivery withRef(@Nullable MessageRef other) {
             return Objects.equals(ref, other)
                     ? this
-                    : new QueuedDelivery(message, grant, member, keyLock, other);
+                    : new QueuedDelivery(message, grant, worker, keyLock, other);
         }
     }
 
@@ -162,7 +162,7 @@ final class SendQueue {
             @Nullable QueuedDelivery added, long maximumMessages, long maximumBytes) {
         long messages = totalSize();
         long left = totalBytes();
-        boolean shared = added != null && added.member() != null;
+        boolean shared = added != null && added.worker() != null;
         boolean dropsOldest = limits.dropOldest() && !shared;
         Iterator<QueuedDelivery> next =
                 dropsOldest ? queue.iterator() : partOf(added).descendingIterator();
@@ -236,7 +236,7 @@ final class SendQueue {
         } else {
             writableHead().add(delivery);
         }
-        sharedCount += delivery.member() == null ? 0 : 1;
+        sharedCount += delivery.worker() == null ? 0 : 1;
         if (delivery.message().expires()) {
             expiringCount++;
             expiries = expiries == null ? new ExpiryWatch() : expiries;
@@ -328,7 +328,7 @@ final class SendQueue {
     /** Accounts for an entry that has left. */
     void release(QueuedDelivery delivery) {
         tailBytes -= pages != null && pages.isBehind(delivery) ? delivery.message().size() : 0;
-        sharedCount -= delivery.member() == null ? 0 : 1;
+        sharedCount -= delivery.worker() == null ? 0 : 1;
         expiringCount -= delivery.message().expires() ? 1 : 0;
         BYTES.lazySet(this, bytes - delivery.message().size());
         assert sharedCount >= 0 && expiringCount >= 0 && bytes() >= 0

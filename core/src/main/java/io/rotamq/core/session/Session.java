@@ -16,8 +16,8 @@ import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.DispatchFence;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Member;
 import io.rotamq.core.share.RedeliveryOffer;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
@@ -49,7 +49,7 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
     private final SessionState state;
     private final SessionSubscriptions subscriptions;
 
-    /** Read by every shard that chooses among the members of a group. */
+    /** Read by every shard that chooses among the workers of a group. */
     private volatile boolean online;
 
     private volatile boolean persistent;
@@ -271,7 +271,7 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
     public void attach(Connection connection, ClientLimits limits) {
         sizeLimited = limits.maximumPacketSize() == UNLIMITED ? null : connection;
         int window = Math.min(groups.windowWanted(), limits.receiveMaximum());
-        groups.limitMembers(window);
+        groups.limitWorkers(window);
         connectionDetails = limits.of(connection.info().remoteAddress(), window);
         persistent = expiryInterval() > 0;
         outbox.attach(connection, window);
@@ -303,7 +303,7 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
 
     /**
      * No connection follows the suspended one. The groups get its messages back before they choose
-     * other members, so that newer messages do not overtake them.
+     * other workers, so that newer messages do not overtake them.
      */
     public void abandon() {
         suspended = false;
@@ -324,7 +324,7 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
         if (before != null) {
             ConnectionDetails details = before.widened(Math.max(wanted, groups.windowWanted()));
             connectionDetails = details;
-            boolean limitsChanged = groups.limitMembers(details.window());
+            boolean limitsChanged = groups.limitWorkers(details.window());
             if (limitsChanged || details.window() != before.window()) {
                 outbox.widen(details.window());
                 groups.windowsChanged();
@@ -332,33 +332,33 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
         }
     }
 
-    /** Applies the {@code max-inflight} of one member's group. */
-    void applyInflightLimit(Member member) {
+    /** Applies the {@code max-inflight} of one worker's group. */
+    void applyInflightLimit(Worker worker) {
         ConnectionDetails details = connectionDetails;
         if (details == null) {
             return;
         }
-        if (Math.min(groups.maximumInflight(member), details.receiveMaximum()) > details.window()) {
+        if (Math.min(groups.maximumInflight(worker), details.receiveMaximum()) > details.window()) {
             widenWindow(0);
         } else {
-            groups.limitMember(member, details.window());
+            groups.limitWorker(worker, details.window());
             groups.sendDueCreditUpdate();
         }
     }
 
     /**
-     * Applies a new {@code max-inflight}, and returns an offline member's messages if the group no
+     * Applies a new {@code max-inflight}, and returns an offline worker's messages if the group no
      * longer queues them.
      */
-    public void policyChanged(Member member) {
-        applyInflightLimit(member);
-        if (!online && !suspended && !member.hasLeft() && !member.queuesWhileOffline()) {
-            outbox.unfinished().returnOffline(member);
+    public void policyChanged(Worker worker) {
+        applyInflightLimit(worker);
+        if (!online && !suspended && !worker.hasLeft() && !worker.queuesWhileOffline()) {
+            outbox.unfinished().returnOffline(worker);
         }
     }
 
     /**
-     * Ends the session. Its groups get back what other members may deliver; the rest is counted as
+     * Ends the session. Its groups get back what other workers may deliver; the rest is counted as
      * dropped.
      */
     public void end() {
@@ -407,15 +407,15 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
         groups.requestDispatch();
     }
 
-    /** Delivers a message that a group dispatched to this member. */
+    /** Delivers a message that a group dispatched to this worker. */
     public void deliver(
-            Member member,
+            Worker worker,
             Grant grant,
             Message message,
             long epoch,
             @Nullable KeyLock keyLock,
             @Nullable MessageRef ref) {
-        SharedDeliveries.deliver(this, member, grant, message, epoch, keyLock, ref);
+        SharedDeliveries.deliver(this, worker, grant, message, epoch, keyLock, ref);
     }
 
     /** Returns an unused credit that was claimed under {@code epoch}. */
@@ -423,7 +423,7 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
         SharedDeliveries.unclaim(outbox, epoch);
     }
 
-    /** Another member has taken a delivery that this session offered. */
+    /** Another worker has taken a delivery that this session offered. */
     public void offerTaken(RedeliveryOffer offer) {
         outbox.unfinished().offerTaken(offer);
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One state transition of a {@link SessionState}: the records to write for it, and its effect in
- * memory. It carries every decision already made (member, packet identifier, sequence number), so
+ * memory. It carries every decision already made (worker, packet identifier, sequence number), so
  * replaying it cannot fail, reads no clock and runs no strategy.
  *
  * <p>The store behaves like a compacted log: a change that ends something deletes the record of the
@@ -31,7 +31,7 @@ sealed interface SessionChange {
         /** Returned to its group: its store reference moves to the group's backlog. */
         RETURNED,
         /**
-         * Taken by another member, which relies on this session's record until it has written its
+         * Taken by another worker, which relies on this session's record until it has written its
          * own.
          */
         REASSIGNED
@@ -169,7 +169,7 @@ sealed interface SessionChange {
             }
             InflightDelivery earlier = state.inflight.get(delivery.packetId);
             if (earlier != null) {
-                // Another member took the earlier delivery but crashed before recording that. The
+                // Another worker took the earlier delivery but crashed before recording that. The
                 // client knows the later delivery by this packet identifier.
                 state.inflight.remove(earlier);
                 state.queue.add(earlier.asQueued());

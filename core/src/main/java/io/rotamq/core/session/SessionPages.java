@@ -86,7 +86,7 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     /** Whether a delivery follows the pages. This must also hold for a recovered one. */
     boolean isBehind(QueuedDelivery delivery) {
         MessageRef ref = delivery.ref();
-        return delivery.member() == null
+        return delivery.worker() == null
                 && ref != null
                 && !ref.stored().wasPaged()
                 && ref.sequence() > paged.boundary();

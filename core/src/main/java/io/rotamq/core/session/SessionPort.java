@@ -10,8 +10,8 @@ import io.rotamq.core.port.Meter;
 import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Member;
 import io.rotamq.core.share.MessageStore;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.TopicFilter;
@@ -90,14 +90,14 @@ public interface SessionPort {
 
     MemoryBudget memory();
 
-    /** Returns messages that a member did not complete to their group. */
+    /** Returns messages that a worker did not complete to their group. */
     void returnToGroup(Group group, List<BacklogEntry> messages);
 
-    /** Asks a group with a backlog to dispatch again, because its members have changed. */
+    /** Asks a group with a backlog to dispatch again, because its workers have changed. */
     void requestDispatch(Group group);
 
-    /** Asks a group with a backlog to dispatch to a member that has credit again. */
-    void requestDispatch(Member member);
+    /** Asks a group with a backlog to dispatch to a worker that has credit again. */
+    void requestDispatch(Worker worker);
 
     /** Releases the key lock of a delivery that has ended, in whatever way. */
     void unlock(KeyLock keyLock);
@@ -120,6 +120,6 @@ public interface SessionPort {
     /** Resumes a paused group, after the messages that were returned to it. */
     void resumeDispatch(Group group);
 
-    /** The last member of the group has left. */
+    /** The last worker of the group has left. */
     void groupEnded(Group group);
 }

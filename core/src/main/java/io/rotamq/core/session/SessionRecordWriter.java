@@ -11,8 +11,8 @@ import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.session.SessionChange.Disposition;
-import io.rotamq.core.share.Member;
 import io.rotamq.core.share.MessageStore;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -81,7 +81,7 @@ final class SessionRecordWriter {
             return new MessageRef(before.stored(), id, lastSequence + 1, before.group());
         }
         return new MessageRef(
-                messageStore().retain(next.message()), id, lastSequence + 1, group(next.member()));
+                messageStore().retain(next.message()), id, lastSequence + 1, group(next.worker()));
     }
 
     /**
@@ -92,9 +92,9 @@ final class SessionRecordWriter {
         return ref != null && ref.sequence() > lastSent;
     }
 
-    /** The member's group as records name it; empty for a non-shared subscription. */
-    static String group(@Nullable Member member) {
-        return member == null ? "" : member.group().toString();
+    /** The worker's group as records name it; empty for a non-shared subscription. */
+    static String group(@Nullable Worker worker) {
+        return worker == null ? "" : worker.group().toString();
     }
 
     /** The stored form of a delivery's subscription options. */
@@ -280,7 +280,7 @@ final class SessionRecordWriter {
     }
 
     /**
-     * Notes that other members rely on delivery records of this session for an unknown time. When
+     * Notes that other workers rely on delivery records of this session for an unknown time. When
      * the session ends, its remaining deliveries are then deleted one by one instead of as a range.
      */
     void deleteDeliveriesSingly() {

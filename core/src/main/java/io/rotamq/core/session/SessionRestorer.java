@@ -14,7 +14,7 @@ import io.rotamq.core.retained.RetainedReplay;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.share.Generations;
 import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -111,9 +111,9 @@ public final class SessionRestorer {
         MessageRef ref =
                 new MessageRef(stored, record.session(), record.sequence(), record.group());
         Grant grant = sameOrNew(record.options());
-        Member member = member(record.group(), grant);
-        KeyLock keyLock = member == null ? null : member.group().restoreLock(message);
-        changes(record, new QueuedDelivery(message, grant, member, keyLock, ref), state::apply);
+        Worker worker = worker(record.group(), grant);
+        KeyLock keyLock = worker == null ? null : worker.group().restoreLock(message);
+        changes(record, new QueuedDelivery(message, grant, worker, keyLock, ref), state::apply);
     }
 
     /** Restores the wait for earlier owners; call after restoring the deliveries. */
@@ -124,13 +124,13 @@ public final class SessionRestorer {
     /** Adds a delivery of a migration snapshot; call in sequence order. */
     void importRecord(DeliveryRecord record, Message imported) {
         Grant grant = grant(record.options());
-        Member member = member(record.group(), grant);
+        Worker worker = worker(record.group(), grant);
         Message message =
-                member != null && member.group().ordersByKey()
+                worker != null && worker.group().ordersByKey()
                         ? imported.withArrival(Generations.dispatched(record.sequence()))
                         : imported;
-        KeyLock keyLock = member == null ? null : port.adoptLock(member.group(), message);
-        QueuedDelivery queued = new QueuedDelivery(message, grant, member, keyLock, null);
+        KeyLock keyLock = worker == null ? null : port.adoptLock(worker.group(), message);
+        QueuedDelivery queued = new QueuedDelivery(message, grant, worker, keyLock, null);
         changes(record, queued.withRef(state.writer.nextRef(queued)), state::execute);
     }
 
@@ -180,8 +180,8 @@ public final class SessionRestorer {
      * Null for a non-shared delivery, or if the group has ended. A session that has left the group
      * completes what it was sent, and returns the rest when it ends.
      */
-    private @Nullable Member member(String group, Grant grant) {
+    private @Nullable Worker worker(String group, Grant grant) {
         SubscriptionFilter filter = group.isEmpty() ? null : SubscriptionFilter.parse(group);
-        return filter == null ? null : state.subscriptions.memberOrFormer(filter, grant);
+        return filter == null ? null : state.subscriptions.workerOrFormer(filter, grant);
     }
 }

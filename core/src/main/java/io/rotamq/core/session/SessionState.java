@@ -5,7 +5,7 @@ import io.rotamq.core.durable.InboundRecord;
 import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.durable.SessionRecord.MigrationState;
 import io.rotamq.core.durable.SessionSnapshot;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Rendezvous;
@@ -285,18 +285,18 @@ public final class SessionState {
         return tracer.mayWatch(message, clientHash) && tracer.watches(message, session.clientId());
     }
 
-    SessionTrace trace(Message message, Grant grant, @Nullable Member member) {
+    SessionTrace trace(Message message, Grant grant, @Nullable Worker worker) {
         return new SessionTrace(
                 tracer,
                 session.clientId(),
                 message,
                 grant,
                 subscriptionsOf(grant),
-                member == null ? null : member.group().toString());
+                worker == null ? null : worker.group().toString());
     }
 
     SessionTrace trace(InflightDelivery delivery) {
-        return trace(delivery.message, delivery.grant, delivery.member);
+        return trace(delivery.message, delivery.grant, delivery.worker);
     }
 
     /**

@@ -6,7 +6,7 @@ import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Message;
@@ -65,20 +65,20 @@ final class SessionSubscriptions {
         return only == null ? List.of() : List.of(only);
     }
 
-    void forEachMember(Consumer<Member> sink) {
+    void forEachWorker(Consumer<Worker> sink) {
         if (several != null) {
             for (Subscription each : several.values()) {
-                acceptMember(each, sink);
+                acceptWorker(each, sink);
             }
         } else if (only != null) {
-            acceptMember(only, sink);
+            acceptWorker(only, sink);
         }
     }
 
-    private static void acceptMember(Subscription subscription, Consumer<Member> sink) {
-        Member member = subscription.member();
-        if (member != null) {
-            sink.accept(member);
+    private static void acceptWorker(Subscription subscription, Consumer<Worker> sink) {
+        Worker worker = subscription.worker();
+        if (worker != null) {
+            sink.accept(worker);
         }
     }
 
@@ -96,16 +96,16 @@ final class SessionSubscriptions {
     }
 
     /**
-     * The session's member in a group or, if it has unsubscribed, a stand-in that has already left.
+     * The session's worker in a group or, if it has unsubscribed, a stand-in that has already left.
      * Null if the group does not exist.
      */
-    @Nullable Member memberOrFormer(SubscriptionFilter filter, Grant grant) {
+    @Nullable Worker workerOrFormer(SubscriptionFilter filter, Grant grant) {
         Subscription subscription = get(filter);
         if (subscription != null) {
-            return subscription.member();
+            return subscription.worker();
         }
         Group group = group(filter);
-        return group == null ? null : group.members().formerMember(session, grant);
+        return group == null ? null : group.workers().formerWorker(session, grant);
     }
 
     private @Nullable Group group(SubscriptionFilter filter) {
@@ -120,10 +120,10 @@ final class SessionSubscriptions {
                 : memory.hasRoomFor(filter, keys.size());
     }
 
-    /** Whether the filter's group, if there is one, accepts another member. */
+    /** Whether the filter's group, if there is one, accepts another worker. */
     boolean groupAccepts(SubscriptionFilter filter) {
         Group group = group(filter);
-        return group == null || group.members().accepts(session.clientId(), isSourced(group));
+        return group == null || group.workers().accepts(session.clientId(), isSourced(group));
     }
 
     private boolean isSourced(Group group) {
@@ -139,7 +139,7 @@ final class SessionSubscriptions {
         Group group = group(filter);
         return routes.permission().refuses(filter)
                 || (filter.filter().hasWildcard() && !settings.protocol().wildcardsAvailable())
-                || (group != null && group.members().isAtLimit(isSourced(group)))
+                || (group != null && group.workers().isAtLimit(isSourced(group)))
                 || values().size() >= settings.limits().maximumSubscriptions()
                 || memory.isOverBudget();
     }
@@ -164,27 +164,27 @@ final class SessionSubscriptions {
             memory.add(filter);
         }
         memory.add(keys.size());
-        Member member = before == null ? null : before.member();
-        if (member != null) {
-            memory.remove(member.keys().size());
-            member.group().members().resubscribe(member, grant, keys);
-            routes.memberChanged(member);
+        Worker worker = before == null ? null : before.worker();
+        if (worker != null) {
+            memory.remove(worker.keys().size());
+            worker.group().workers().resubscribe(worker, grant, keys);
+            routes.workerChanged(worker);
         } else if (filter.isShared()) {
-            member = routes.join(filter, session, grant, keys);
+            worker = routes.join(filter, session, grant, keys);
         }
-        index(new Subscription(session, filter, grant, member, record.since()), before);
-        if (member != null) {
-            session.applyInflightLimit(member);
+        index(new Subscription(session, filter, grant, worker, record.since()), before);
+        if (worker != null) {
+            session.applyInflightLimit(worker);
         }
     }
 
     private void index(Subscription subscription, @Nullable Subscription before) {
         store(subscription);
-        Member member = subscription.member();
-        if (member == null) {
+        Worker worker = subscription.worker();
+        if (worker == null) {
             plain.put(subscription, before);
-        } else if (member.group().pending() > 0) {
-            port.requestDispatch(member.group());
+        } else if (worker.group().pending() > 0) {
+            port.requestDispatch(worker.group());
         }
         if (before == null) {
             port.meter().count(Counter.SUBSCRIBED);
@@ -200,17 +200,17 @@ final class SessionSubscriptions {
         }
         port.meter().count(Counter.UNSUBSCRIBED);
         memory.remove(subscription.filter());
-        Member member = subscription.member();
-        if (member != null) {
-            memory.remove(member.keys().size());
+        Worker worker = subscription.worker();
+        if (worker != null) {
+            memory.remove(worker.keys().size());
         }
-        if (member == null) {
+        if (worker == null) {
             plain.remove(subscription);
-        } else if (routes.leave(member)) {
-            port.groupEnded(member.group());
-        } else if (member.group().pending() > 0) {
-            // Messages that waited for this member can now go to others.
-            port.requestDispatch(member.group());
+        } else if (routes.leave(worker)) {
+            port.groupEnded(worker.group());
+        } else if (worker.group().pending() > 0) {
+            // Messages that waited for this worker can now go to others.
+            port.requestDispatch(worker.group());
         }
     }
 
@@ -244,7 +244,7 @@ final class SessionSubscriptions {
         return values().stream()
                 .anyMatch(
                         each ->
-                                each.member() == null
+                                each.worker() == null
                                         && each.filter().filter().matches(message.topic()));
     }
 }

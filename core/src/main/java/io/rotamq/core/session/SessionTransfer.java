@@ -162,7 +162,7 @@ public final class SessionTransfer {
     /** The non-shared messages queued after the snapshot; they stay until they are removed. */
     public QueuedMessages copyQueued(Clock clock) {
         SnapshotBuilder builder = new SnapshotBuilder(session.clientId(), clock);
-        List<QueuedDelivery> plain = state.queue.select(each -> each.member() == null);
+        List<QueuedDelivery> plain = state.queue.select(each -> each.worker() == null);
         plain.forEach(each -> MigratingDeliveries.addQueued(builder, each));
         return new QueuedMessages(
                 builder.messagesOnly(
@@ -216,7 +216,7 @@ public final class SessionTransfer {
     /** Deletes the records of non-shared subscriptions, which stay in effect until a restart. */
     public void eraseNonSharedSubscriptions() {
         subscriptions.values().stream()
-                .filter(each -> each.member() == null)
+                .filter(each -> each.worker() == null)
                 .forEach(
                         each -> state.execute(new SessionChange.SubscriptionErased(each.filter())));
     }
@@ -224,7 +224,7 @@ public final class SessionTransfer {
     /** Every node routes to the new owner, so nothing more needs to be queued here. */
     public void unsubscribeNonShared() {
         List.copyOf(subscriptions.values()).stream()
-                .filter(each -> each.member() == null)
+                .filter(each -> each.worker() == null)
                 .forEach(each -> session.subscriptionEditor().unsubscribe(each.filter()));
     }
 

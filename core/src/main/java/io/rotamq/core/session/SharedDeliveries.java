@@ -4,14 +4,14 @@ import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.DispatchAttempt;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the messages that groups dispatch to a session. The member may have left or reconnected
+ * Receives the messages that groups dispatch to a session. The worker may have left or reconnected
  * since its credit was claimed, so each message is sent, queued or returned to its group. It has no
  * state, so it costs a session no memory. Runs on the session's shard.
  */
@@ -21,12 +21,12 @@ final class SharedDeliveries {
     /**
      * Handles one dispatched message.
      *
-     * @param grant the member's grant when it was chosen
+     * @param grant the worker's grant when it was chosen
      * @param epoch the window epoch of the claimed credit
      */
     static void deliver(
             Session session,
-            Member member,
+            Worker worker,
             Grant grant,
             Message message,
             long epoch,
@@ -35,25 +35,25 @@ final class SharedDeliveries {
         Outbox outbox = session.outbox;
         // The usual case allocates no queue entry.
         if (ref == null
-                && maySendAtOnce(outbox, member, epoch)
-                && outbox.sender.trySend(member, grant, message, keyLock)) {
+                && maySendAtOnce(outbox, worker, epoch)
+                && outbox.sender.trySend(worker, grant, message, keyLock)) {
             outbox.schedulePurge();
-            endReservation(session, member);
+            endReservation(session, worker);
             return;
         }
-        QueuedDelivery next = new QueuedDelivery(message, grant, member, keyLock, ref);
-        receive(session, next, member, epoch);
+        QueuedDelivery next = new QueuedDelivery(message, grant, worker, keyLock, ref);
+        receive(session, next, worker, epoch);
         if (next.qos() > 0) {
             outbox.claimArrived(epoch);
             if (epoch != DispatchAttempt.QUEUED_OFFLINE) {
-                endReservation(session, member);
+                endReservation(session, worker);
             }
         }
     }
 
     /** Until now the message counted twice or in vain, which may have kept another waiting. */
-    private static void endReservation(Session session, Member member) {
-        if (member.limit().endReservation() && member.limit().credit() > 0) {
+    private static void endReservation(Session session, Worker worker) {
+        if (worker.limit().endReservation() && worker.limit().credit() > 0) {
             session.groups.creditAvailable();
         }
     }
@@ -64,42 +64,42 @@ final class SharedDeliveries {
         outbox.claimArrived(epoch);
     }
 
-    private static boolean maySendAtOnce(Outbox outbox, Member member, long epoch) {
+    private static boolean maySendAtOnce(Outbox outbox, Worker worker, long epoch) {
         return epoch == outbox.window().epoch()
-                && !member.hasLeft()
+                && !worker.hasLeft()
                 && !outbox.wasWithdrawn(epoch)
                 && !outbox.hasQueued()
                 && !outbox.hasReplays();
     }
 
-    private static void receive(Session session, QueuedDelivery next, Member member, long epoch) {
+    private static void receive(Session session, QueuedDelivery next, Worker worker, long epoch) {
         Outbox outbox = session.outbox;
         Connection to = outbox.sender.connection();
         boolean usesCredit = next.qos() > 0;
-        if (member.hasLeft()
-                || (outbox.wasWithdrawn(epoch) && member.group().ordersAcrossMembers())) {
-            outbox.unfinished().returnToGroup(member, next);
+        if (worker.hasLeft()
+                || (outbox.wasWithdrawn(epoch) && worker.group().ordersAcrossWorkers())) {
+            outbox.unfinished().returnToGroup(worker, next);
             if (usesCredit) {
                 regainCredit(outbox, epoch);
             }
         } else if (to != null && epoch == outbox.window().epoch()) {
-            sendOrQueue(session, to, next, member);
+            sendOrQueue(session, to, next, worker);
         } else if (usesCredit
-                && (to != null ? member.groupQueuesOffline() : member.queuesWhileOffline())) {
+                && (to != null ? worker.groupQueuesOffline() : worker.queuesWhileOffline())) {
             // The client is offline or has just reconnected, possibly with a session expiry of 0.
             outbox.enqueue(next);
             outbox.sendQueued();
         } else {
-            outbox.unfinished().returnToGroup(member, next);
+            outbox.unfinished().returnToGroup(worker, next);
         }
     }
 
     private static void sendOrQueue(
-            Session session, Connection to, QueuedDelivery next, Member member) {
+            Session session, Connection to, QueuedDelivery next, Worker worker) {
         Outbox outbox = session.outbox;
         // QoS 0 is sent even if the socket has filled meanwhile: that keeps the order of dispatch,
         // and the mailbox bounds the number of such messages.
-        boolean mayQueue = member.groupQueuesOffline() || session.state().queue.hasShared();
+        boolean mayQueue = worker.groupQueuesOffline() || session.state().queue.hasShared();
         if (next.qos() > 0 && mayQueue && outbox.hasQueued()) {
             // It queues behind earlier messages, and its credit sends the first of them.
             outbox.enqueue(next);

@@ -8,7 +8,7 @@ import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.source.DeliveryListener;
 import io.rotamq.core.source.DeliveryListener.Outcome;
 import io.rotamq.core.strategy.ConnectionDetails;
@@ -42,11 +42,11 @@ public final class SourceDeliveries {
         this.sender = sender;
     }
 
-    /** Uses a credit that was claimed under {@code epoch}. A source has no member at QoS 0. */
-    public void deliver(Member member, long epoch, Message message, DeliveryListener listener) {
+    /** Uses a credit that was claimed under {@code epoch}. A source has no worker at QoS 0. */
+    public void deliver(Worker worker, long epoch, Message message, DeliveryListener listener) {
         Connection to = sender.connection();
-        Grant grant = member.grant();
-        if (to == null || member.hasLeft() || epoch != session.window().epoch()) {
+        Grant grant = worker.grant();
+        if (to == null || worker.hasLeft() || epoch != session.window().epoch()) {
             settle(epoch, listener, Outcome.UNSENT);
             return;
         }
@@ -54,7 +54,7 @@ public final class SourceDeliveries {
             settle(epoch, listener, Outcome.TOO_LARGE);
             return;
         }
-        member.counters().countDelivered();
+        worker.counters().countDelivered();
         QueuedDelivery queued = new QueuedDelivery(message, grant, null, null, null);
         InflightDelivery delivery =
                 new InflightDelivery(queued, null, state.inflight.nextId(), false);
@@ -83,11 +83,11 @@ public final class SourceDeliveries {
     }
 
     /**
-     * Whether the client has yet to acknowledge a message that the group itself gave to the member.
+     * Whether the client has yet to acknowledge a message that the group itself gave to the worker.
      */
-    public boolean hasGroupDeliveries(Member member) {
+    public boolean hasGroupDeliveries(Worker worker) {
         for (InflightDelivery o = state.inflight.first(); o != null; o = o.next) {
-            if (o.member == member) {
+            if (o.worker == worker) {
                 return true;
             }
         }
@@ -177,8 +177,8 @@ public final class SourceDeliveries {
     }
 
     /** Null unless a trace wants this session's events about the message. */
-    public @Nullable SessionTrace trace(Member member, Message message) {
-        return state.isTraced(message) ? state.trace(message, member.grant(), member) : null;
+    public @Nullable SessionTrace trace(Worker worker, Message message) {
+        return state.isTraced(message) ? state.trace(message, worker.grant(), worker) : null;
     }
 
     static void connectionEnded(SessionState state, Outbox outbox) {

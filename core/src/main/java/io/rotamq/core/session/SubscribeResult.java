@@ -5,7 +5,7 @@ public enum SubscribeResult {
     NEW,
     /** It replaces an earlier subscription to the same filter. */
     REPLACED,
-    /** The group has reached its member limit. */
+    /** The group has reached its worker limit. */
     GROUP_FULL,
     /** The memory budget has no room for it. */
     NO_MEMORY

@@ -2,7 +2,7 @@ package io.rotamq.core.session;
 
 import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.index.Ranked;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * One subscription of a session. Immutable: it is replaced when the client subscribes again.
  *
- * @param member the session's membership of the group; null for a non-shared subscription
+ * @param worker the session's membership of the group; null for a non-shared subscription
  * @param since the generation of the first SUBSCRIBE to the filter
  */
 public record Subscription(
         Session session,
         SubscriptionFilter filter,
         Grant grant,
-        @Nullable Member member,
+        @Nullable Worker worker,
         long since)
         implements Ranked {
     /** Subscriptions to the same filter are ordered by generation. */
@@ -42,7 +42,7 @@ public record Subscription(
                 filter,
                 grant.withEnrollment(grant.terms().confirmed()),
                 since,
-                member == null ? KeyFilter.ALL_KEYS : member.keys());
+                worker == null ? KeyFilter.ALL_KEYS : worker.keys());
     }
 
     static SubscriptionRecord record(

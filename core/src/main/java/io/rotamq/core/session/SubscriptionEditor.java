@@ -6,7 +6,7 @@ import io.rotamq.core.retained.RetainedReplay;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.DispatchFence;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Message;
@@ -100,7 +100,7 @@ public final class SubscriptionEditor {
         Subscription old = Objects.requireNonNull(state.subscriptions.get(filter));
         if (!old.grant().terms().equals(terms)) {
             Grant grant = old.grant().withEnrollment(terms);
-            KeyFilter keys = Objects.requireNonNull(old.member()).keys();
+            KeyFilter keys = Objects.requireNonNull(old.worker()).keys();
             state.execute(
                     new SessionChange.SubscriptionAdded(
                             Subscription.record(
@@ -114,15 +114,15 @@ public final class SubscriptionEditor {
         if (result == null) {
             return false;
         }
-        Member member = result.reply().member();
-        if (member == null) {
+        Worker worker = result.reply().worker();
+        if (worker == null) {
             state.execute(result);
             outbox.stopReplay(filter);
         } else {
-            Group group = member.group();
+            Group group = worker.group();
             DispatchFence fence = outbox.fence(group.hasAffinity() ? List.of(group) : List.of());
             state.execute(result);
-            outbox.unfinished().returnUnsubscribed(member);
+            outbox.unfinished().returnUnsubscribed(worker);
             fence.lift();
         }
         return true;

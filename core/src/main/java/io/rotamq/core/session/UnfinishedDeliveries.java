@@ -11,9 +11,9 @@ import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.DispatchFence;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Member;
 import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.share.RedeliveryOffer;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -46,63 +46,63 @@ final class UnfinishedDeliveries {
     }
 
     /**
-     * After a disconnection, offers unacknowledged QoS 1 deliveries to the other members of their
+     * After a disconnection, offers unacknowledged QoS 1 deliveries to the other workers of their
      * groups.
      */
     void offerToGroups() {
         Returns returns = new Returns(port);
         for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
-            Member member = o.member;
-            if (member != null && o.qos == 1 && o.offer == null && mayGoToOthers(o, member)) {
-                offer(o, member, returns);
+            Worker worker = o.worker;
+            if (worker != null && o.qos == 1 && o.offer == null && mayGoToOthers(o, worker)) {
+                offer(o, worker, returns);
             }
         }
         // These were queued under an earlier policy and have had no credit since, or the process
         // stopped before it could return them.
-        returnQueued(member -> member.hasLeft() || !member.queuesWhileOffline(), returns);
+        returnQueued(worker -> worker.hasLeft() || !worker.queuesWhileOffline(), returns);
         returns.send();
     }
 
     /**
      * Returns a failing delivery to its group for good, so that a resumed session does not get it
-     * again at once. If the group preserves order, the member's other messages are returned too,
+     * again at once. If the group preserves order, the worker's other messages are returned too,
      * since they would overtake it.
      */
-    void withdraw(Member member, InflightDelivery failed, Failure failure) {
-        boolean ordered = member.group().ordersAcrossMembers();
+    void withdraw(Worker worker, InflightDelivery failed, Failure failure) {
+        boolean ordered = worker.group().ordersAcrossWorkers();
         DispatchFence fence =
                 new DispatchFence(
                         port::resumeDispatch,
-                        ordered ? List.of(member.group()) : List.of(),
+                        ordered ? List.of(worker.group()) : List.of(),
                         DispatchFence.NO_EPOCH,
                         0);
         Returns returns = new Returns(port);
         for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
-            if (o == failed || (ordered && o.member == member && o.qos == 1)) {
+            if (o == failed || (ordered && o.worker == worker && o.qos == 1)) {
                 returns.add(
-                        member,
+                        worker,
                         takeBack(o, failure.reason().label())
                                 .withFailure(o == failed ? failure : null));
             }
         }
-        returnQueued(other -> ordered && other == member, returns);
+        returnQueued(other -> ordered && other == worker, returns);
         returns.send();
         fence.lift();
     }
 
     /**
-     * Returns one delivery to its group for good, and leaves the member's others where they are.
+     * Returns one delivery to its group for good, and leaves the worker's others where they are.
      */
-    void withdrawOnly(Member member, InflightDelivery failed, Failure failure) {
+    void withdrawOnly(Worker worker, InflightDelivery failed, Failure failure) {
         Returns returns = new Returns(port);
-        returns.add(member, takeBack(failed, failure.reason().label()).withFailure(failure));
+        returns.add(worker, takeBack(failed, failure.reason().label()).withFailure(failure));
         returns.send();
     }
 
     /** Returns one delivery that has not failed. */
-    void giveBack(Member member, InflightDelivery delivery) {
+    void giveBack(Worker worker, InflightDelivery delivery) {
         Returns returns = new Returns(port);
-        returns.add(member, takeBack(delivery, "returned"));
+        returns.add(worker, takeBack(delivery, "returned"));
         returns.send();
     }
 
@@ -118,45 +118,45 @@ final class UnfinishedDeliveries {
     }
 
     /** If the group has ended, only this session can still complete a delivery. */
-    private static boolean mayGoToOthers(InflightDelivery delivery, Member member) {
-        return member.hasLeft()
-                ? delivery.keyLock != null || !member.group().hasEnded()
-                : !member.queuesWhileOffline();
+    private static boolean mayGoToOthers(InflightDelivery delivery, Worker worker) {
+        return worker.hasLeft()
+                ? delivery.keyLock != null || !worker.group().hasEnded()
+                : !worker.queuesWhileOffline();
     }
 
-    private void offer(InflightDelivery delivery, Member member, Returns returns) {
+    private void offer(InflightDelivery delivery, Worker worker, Returns returns) {
         RedeliveryOffer offer = new RedeliveryOffer(session, delivery.packetId);
         delivery.offer = offer;
         state.traceReturn(delivery, "disconnected");
         returns.add(
-                member, new BacklogEntry(delivery.message, offer, delivery.keyLock, delivery.ref));
+                worker, new BacklogEntry(delivery.message, offer, delivery.keyLock, delivery.ref));
     }
 
     /**
-     * Returns an offline member's deliveries after its group's policy has stopped queueing for it.
+     * Returns an offline worker's deliveries after its group's policy has stopped queueing for it.
      */
-    void returnOffline(Member member) {
+    void returnOffline(Worker worker) {
         if (session.outbox.snapshotted != null) {
             return;
         }
         Returns returns = new Returns(port);
         for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
-            if (o.member == member && o.qos == 1 && o.offer == null) {
-                offer(o, member, returns);
+            if (o.worker == worker && o.qos == 1 && o.offer == null) {
+                offer(o, worker, returns);
             }
         }
-        returnQueued(other -> other == member, returns);
+        returnQueued(other -> other == worker, returns);
         returns.send();
     }
 
-    private void returnQueued(Predicate<Member> whose, Returns returns) {
+    private void returnQueued(Predicate<Worker> whose, Returns returns) {
         if (!queue.hasShared()) {
             return;
         }
         for (QueuedDelivery queued :
-                dequeue(w -> w.member() != null && whose.test(w.member()), Disposition.RETURNED)) {
-            Member member = Objects.requireNonNull(queued.member());
-            returns.add(member, backlogEntry(queued));
+                dequeue(w -> w.worker() != null && whose.test(w.worker()), Disposition.RETURNED)) {
+            Worker worker = Objects.requireNonNull(queued.worker());
+            returns.add(worker, backlogEntry(queued));
         }
     }
 
@@ -164,10 +164,10 @@ final class UnfinishedDeliveries {
         return state.execute(SessionCommands.dequeue(state, which, disposition));
     }
 
-    /** Returns the queued deliveries of a member that has unsubscribed. */
-    void returnUnsubscribed(Member member) {
+    /** Returns the queued deliveries of a worker that has unsubscribed. */
+    void returnUnsubscribed(Worker worker) {
         Returns returns = new Returns(port);
-        returnQueued(other -> other == member, returns);
+        returnQueued(other -> other == worker, returns);
         returns.send();
     }
 
@@ -176,7 +176,7 @@ final class UnfinishedDeliveries {
      * SubscriptionEditor#removeUnauthorized}.
      */
     void revoke(Predicate<SubscriptionFilter> deniedFilter, Predicate<TopicName> deniedTopic) {
-        Predicate<Member> deniedMember =
+        Predicate<Worker> deniedWorker =
                 m ->
                         m.hasLeft()
                                 && deniedFilter.test(
@@ -186,17 +186,17 @@ final class UnfinishedDeliveries {
         for (InflightDelivery o = inflight.first(); o != null; o = o.next) {
             boolean toBeResent = o.stage == Stage.PUBLISHED && !(session.isOnline() && o.credited);
             if (toBeResent
-                    && (o.member == null
+                    && (o.worker == null
                             ? deniedTopic.test(o.message.topic())
-                            : deniedMember.test(o.member))) {
+                            : deniedWorker.test(o.worker))) {
                 revoke(o, returns);
             }
         }
-        returnQueued(deniedMember, returns);
+        returnQueued(deniedWorker, returns);
 
         for (QueuedDelivery each :
                 dequeue(
-                        w -> w.member() == null && deniedTopic.test(w.message().topic()),
+                        w -> w.worker() == null && deniedTopic.test(w.message().topic()),
                         Disposition.DONE)) {
             port.meter()
                     .dropMessage(
@@ -209,7 +209,7 @@ final class UnfinishedDeliveries {
         RedeliveryOffer offer = delivery.offer;
         if (offer != null && (delivery.ref == null || !offer.reclaim())) {
             state.execute(new SessionChange.Finished(delivery, Disposition.REASSIGNED));
-        } else if (delivery.member != null) {
+        } else if (delivery.worker != null) {
             delivery.offer = null;
             end(delivery, returns);
         } else {
@@ -230,11 +230,11 @@ final class UnfinishedDeliveries {
         }
     }
 
-    /** Removes an offered delivery that another member has taken. */
+    /** Removes an offered delivery that another worker has taken. */
     void removeTaken(InflightDelivery delivery) {
         state.execute(new SessionChange.Finished(delivery, Disposition.REASSIGNED));
-        if (delivery.member != null) {
-            delivery.member.counters().countRedispatched();
+        if (delivery.worker != null) {
+            delivery.worker.counters().countRedispatched();
         }
     }
 
@@ -245,7 +245,7 @@ final class UnfinishedDeliveries {
         returns.send();
     }
 
-    /** The session has ended: returns what other members may deliver, and drops the rest. */
+    /** The session has ended: returns what other workers may deliver, and drops the rest. */
     void end() {
         Returns returns = new Returns(port);
         cancelOffers();
@@ -273,7 +273,7 @@ final class UnfinishedDeliveries {
     }
 
     /**
-     * An offered delivery relies on this session's record. If no member has taken it, the offer is
+     * An offered delivery relies on this session's record. If no worker has taken it, the offer is
      * cancelled and the message is returned normally. Otherwise the new holder deletes that record
      * once it has written its own.
      */
@@ -297,37 +297,37 @@ final class UnfinishedDeliveries {
                 queued.message(), null, queued.keyLock(), ref == null ? null : ref.inBacklog());
     }
 
-    /** Returns a message that reached a member which can no longer take it. */
-    void returnToGroup(Member member, QueuedDelivery queued) {
-        member.counters().countRedispatched();
+    /** Returns a message that reached a worker which can no longer take it. */
+    void returnToGroup(Worker worker, QueuedDelivery queued) {
+        worker.counters().countRedispatched();
         MessageStore messageStore = port.messageStore();
         if (messageStore != null) {
             messageStore.toBacklog(queued.ref());
         }
-        port.returnToGroup(member.group(), List.of(backlogEntry(queued)));
+        port.returnToGroup(worker.group(), List.of(backlogEntry(queued)));
     }
 
     private void end(InflightDelivery delivery, Returns returns) {
-        Member member = delivery.member;
-        if (member != null && delivery.qos == 1) {
+        Worker worker = delivery.worker;
+        if (worker != null && delivery.qos == 1) {
             state.execute(new SessionChange.Finished(delivery, Disposition.RETURNED));
             state.traceReturn(delivery, session.hasEnded() ? "session_ended" : "not_authorized");
-            returns.add(member, backlogEntry(delivery.asQueued()));
+            returns.add(worker, backlogEntry(delivery.asQueued()));
             return;
         }
         boolean stored = delivery.ref != null;
         state.execute(new SessionChange.Finished(delivery, Disposition.DONE));
         if (delivery.stage == Stage.PUBLISHED) {
             Message message = delivery.message;
-            port.meter().afterDeletion(stored, () -> countSent(message, member));
+            port.meter().afterDeletion(stored, () -> countSent(message, worker));
         }
         unlock(delivery.keyLock);
     }
 
-    private void countSent(Message message, @Nullable Member member) {
-        if (member != null) {
-            // It may have reached the client, so no other member may get it [MQTT-4.8.2-5].
-            member.drop(DropReason.QOS2_SESSION_ENDED, port.meter(), message);
+    private void countSent(Message message, @Nullable Worker worker) {
+        if (worker != null) {
+            // It may have reached the client, so no other worker may get it [MQTT-4.8.2-5].
+            worker.drop(DropReason.QOS2_SESSION_ENDED, port.meter(), message);
         } else {
             port.meter()
                     .dropMessage(
@@ -356,12 +356,12 @@ final class UnfinishedDeliveries {
             this.port = port;
         }
 
-        void add(Member member, BacklogEntry entry) {
-            // An offered delivery is counted when it is taken: the member may still resume it.
+        void add(Worker worker, BacklogEntry entry) {
+            // An offered delivery is counted when it is taken: the worker may still resume it.
             if (entry.offer() == null) {
-                member.counters().countRedispatched();
+                worker.counters().countRedispatched();
             }
-            byGroup.computeIfAbsent(member.group(), group -> new ArrayList<>()).add(entry);
+            byGroup.computeIfAbsent(worker.group(), group -> new ArrayList<>()).add(entry);
         }
 
         void send() {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A group's undispatched messages, in one queue per ordering key of the strategy. A non-empty queue
- * waits for a particular member, for any member, or for the delivery that locks its key. Owned by
+ * waits for a particular worker, for any worker, or for the delivery that locks its key. Owned by
  * the group's owner shard; any thread may read the counts.
  */
 final class Backlog {
@@ -167,7 +167,7 @@ final class Backlog {
         return first;
     }
 
-    /** Removes a queue's expired entries, and those that the offering member has resumed. */
+    /** Removes a queue's expired entries, and those that the offering worker has resumed. */
     List<BacklogEntry> purge(BacklogQueue queue, long now) {
         List<BacklogEntry> dead =
                 queue.removeAll(
@@ -177,7 +177,7 @@ final class Backlog {
     }
 
     /**
-     * Removes the matching entries that no member has had, and returns them in order of arrival.
+     * Removes the matching entries that no worker has had, and returns them in order of arrival.
      */
     List<BacklogEntry> removeUndispatched(Predicate<BacklogEntry> which) {
         Predicate<BacklogEntry> matches =
@@ -215,7 +215,7 @@ final class Backlog {
         return qos0 ? unassignedQos0 : unassigned;
     }
 
-    /** Moves the queue to a wait list: that of one member, or that for any member. */
+    /** Moves the queue to a wait list: that of one worker, or that for any worker. */
     void park(BacklogQueue queue, IndexedHeap<BacklogQueue> waitList) {
         if (!queue.waitsIn(waitList)) {
             leaveWaitList(queue);
@@ -356,7 +356,7 @@ final class Backlog {
         return queue;
     }
 
-    /** The offering member has resumed the delivery, so its lock blocks the key again. */
+    /** The offering worker has resumed the delivery, so its lock blocks the key again. */
     @SuppressWarnings("ReferenceEquality") // only the entry that returned last counts
     void resumed(BacklogEntry entry) {
         KeyLock keyLock = entry.keyLock();

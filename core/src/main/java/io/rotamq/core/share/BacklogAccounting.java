@@ -6,7 +6,7 @@ import io.rotamq.core.port.Meter;
 import io.rotamq.core.strategy.Message;
 
 /**
- * Does the bookkeeping when a message leaves a backlog: counts a drop, notifies the member that
+ * Does the bookkeeping when a message leaves a backlog: counts a drop, notifies the worker that
  * offered it, ends the key lock of its previous delivery, and releases its pending count and
  * memory. Runs on the group's owner shard.
  */
@@ -21,7 +21,7 @@ final class BacklogAccounting {
         this.memory = memory;
     }
 
-    /** Drops the entry and counts that, unless the member that offered it has resumed it. */
+    /** Drops the entry and counts that, unless the worker that offered it has resumed it. */
     void discard(Group group, BacklogEntry entry, DropReason reason) {
         if (entry.take()) {
             port.drop(entry.ref());
@@ -48,7 +48,7 @@ final class BacklogAccounting {
         notifyOfferer(entry);
     }
 
-    /** Tells the member that offered the entry, if any, that it was taken. */
+    /** Tells the worker that offered the entry, if any, that it was taken. */
     void notifyOfferer(BacklogEntry entry) {
         RedeliveryOffer offer = entry.offer();
         if (offer != null) {
@@ -67,7 +67,7 @@ final class BacklogAccounting {
     }
 
     /**
-     * Releases the pending count and memory. Call after posting the message to its member, so that
+     * Releases the pending count and memory. Call after posting the message to its worker, so that
      * a new publish cannot overtake it.
      */
     void dequeued(Group group, BacklogEntry entry) {

@@ -10,19 +10,19 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dispatches messages from a backlog's queues to members, and drops those that no member can ever
+ * Dispatches messages from a backlog's queues to workers, and drops those that no worker can ever
  * take. Runs on the group's owner shard.
  */
 final class BacklogDispatcher {
     /** The outcome of an attempt to dispatch one message. */
     enum Outcome {
         /**
-         * It has left the backlog: dispatched, delayed, dropped, or resumed by the offering member.
+         * It has left the backlog: dispatched, delayed, dropped, or resumed by the offering worker.
          */
         REMOVED,
-        /** It must go to one particular member, which is connected but full. */
+        /** It must go to one particular worker, which is connected but full. */
         AWAITS_MEMBER,
-        /** Any member may have it, but none can take it now. */
+        /** Any worker may have it, but none can take it now. */
         AWAITS_ANY_MEMBER
     }
 
@@ -77,7 +77,7 @@ final class BacklogDispatcher {
         }
     }
 
-    /** Dispatches one queue, which is in no wait list, for as long as members take its messages. */
+    /** Dispatches one queue, which is in no wait list, for as long as workers take its messages. */
     void dispatch(Group group, BacklogQueue queue) {
         boolean dispatched = true;
         while (dispatched && queue.isReady()) {
@@ -106,7 +106,7 @@ final class BacklogDispatcher {
         Backlog backlog = group.backlog;
         if (outcome == Outcome.AWAITS_MEMBER) {
             Candidate owner = Objects.requireNonNull(dispatcher.attempt().awaited());
-            backlog.park(queue, Member.of(owner).waitList());
+            backlog.park(queue, Worker.of(owner).waitList());
         } else {
             backlog.park(queue, backlog.unassigned(queue.isQos0()));
         }
@@ -131,17 +131,17 @@ final class BacklogDispatcher {
         if (sink != null && group.backlog.policy().keyOwner() == null) {
             return divert(group, next, sink);
         }
-        Member member = dispatcher.choose(group, group.backlog.policy(), message, queue);
+        Worker worker = dispatcher.choose(group, group.backlog.policy(), message, queue);
         if (group.isPaused()) {
-            // A member has just disconnected, and its messages must be dispatched first.
-            if (member != null) {
-                dispatcher.returnCredit(member, message);
+            // A worker has just disconnected, and its messages must be dispatched first.
+            if (worker != null) {
+                dispatcher.returnCredit(worker, message);
             }
             return Outcome.AWAITS_ANY_MEMBER;
         }
-        if (member != null) {
+        if (worker != null) {
             dispatching = queue;
-            deliver(group, queue, next, member);
+            deliver(group, queue, next, worker);
             dispatching = null;
             return Outcome.REMOVED;
         }
@@ -175,7 +175,7 @@ final class BacklogDispatcher {
      * its key queue keeps its earlier lock until that node has it.
      */
     private static @Nullable KeyLock lockFor(
-            Group group, BacklogQueue queue, BacklogEntry next, Member member) {
+            Group group, BacklogQueue queue, BacklogEntry next, Worker worker) {
         Backlog backlog = group.backlog;
         KeyLock before = next.keyLock();
         if (!backlog.policy().locksKeysLocally()) {
@@ -187,26 +187,26 @@ final class BacklogDispatcher {
             return forwarded ? before : null;
         }
         KeyLock keyLock = backlog.lock(queue, group, next.message());
-        keyLock.remote = !member.recipient().isLocal();
+        keyLock.remote = !worker.recipient().isLocal();
         return keyLock;
     }
 
-    private void deliver(Group group, BacklogQueue queue, BacklogEntry next, Member member) {
+    private void deliver(Group group, BacklogQueue queue, BacklogEntry next, Worker worker) {
         Message message = next.message();
         Grant grant = dispatcher.attempt().grant();
         long epoch = dispatcher.attempt().epoch();
         Backlog backlog = group.backlog;
         if (next.take()) {
             port.deliver(
-                    member, grant, message, epoch, lockFor(group, queue, next, member), next.ref());
+                    worker, grant, message, epoch, lockFor(group, queue, next, worker), next.ref());
             if (backlog.policy().keyOwner() == null) {
                 accounting.endPreviousDelivery(next);
             } else {
                 accounting.notifyOfferer(next);
             }
         } else {
-            // The offering member resumed it after the check in tryDispatch().
-            dispatcher.returnCredit(member, message);
+            // The offering worker resumed it after the check in tryDispatch().
+            dispatcher.returnCredit(worker, message);
             backlog.resumed(next);
         }
         accounting.dequeued(group, next);

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A message in a group's backlog.
  *
- * @param offer set if an offline member still has it unacknowledged
+ * @param offer set if an offline worker still has it unacknowledged
  * @param keyLock the key lock of its previous delivery, if any
- * @param ref its store reference, if any; with an offer, that of the offering member
+ * @param ref its store reference, if any; with an offer, that of the offering worker
  * @param failure set if it keeps failing, and is to be delayed or dead-lettered
  */
 public record BacklogEntry(
@@ -45,7 +45,7 @@ public record BacklogEntry(
         return new BacklogEntry(message, null, null, ref);
     }
 
-    /** Whether it can still be dispatched; false once the offering member has resumed it. */
+    /** Whether it can still be dispatched; false once the offering worker has resumed it. */
     boolean isOpen() {
         return offer == null || offer.isOpen();
     }

@@ -49,7 +49,7 @@ final class BacklogLimiter {
         }
     }
 
-    /** Removes the expired entries in memory, and those that the offering member has resumed. */
+    /** Removes the expired entries in memory, and those that the offering worker has resumed. */
     void purge(Group group) {
         Backlog backlog = group.backlog;
         for (BacklogQueue queue : backlog.all()) {

@@ -20,7 +20,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refills the window of a paged backlog. If hot keys or slow members fill that window, reading
+ * Refills the window of a paged backlog. If hot keys or slow workers fill that window, reading
  * continues and moves their messages to {@linkplain SegmentOrder segments of their own}. Owned by
  * the group's owner shard.
  */
@@ -45,7 +45,7 @@ final class BacklogLoader {
     private GroupPolicy policy;
     private HandOverStage stage;
 
-    /** The roster by which the segments of members were last checked. */
+    /** The roster by which the segments of workers were last checked. */
     private @Nullable Roster roster;
 
     BacklogLoader(BacklogPages pages, GroupOwner owner, Group group, MessageStore store) {
@@ -81,15 +81,15 @@ final class BacklogLoader {
 
     @SuppressWarnings("ReferenceEquality") // the same instance means no change
     void followPolicy() {
-        Roster members = group.roster();
+        Roster workers = group.roster();
         if (policy != owner.currentBacklog(group).policy()
-                || roster != members
+                || roster != workers
                 || stage != backlog.handOver) {
             stage = backlog.handOver;
             policy = backlog.policy();
-            roster = members;
+            roster = workers;
             publishers.follow(policy.settings().choice().strategy());
-            order.follow(keyRule(), policy.strategy().owners(members));
+            order.follow(keyRule(), policy.strategy().owners(workers));
         }
     }
 
@@ -127,13 +127,13 @@ final class BacklogLoader {
         if (key == null) {
             boolean refills =
                     hasRoom(2) && order.ofOwners().stream().allMatch(QueueSegment::isEmpty);
-            return refills || (canPass() && (hasFewKeys() || hasIdleMemberWithoutSegment()))
+            return refills || (canPass() && (hasFewKeys() || hasIdleWorkerWithoutSegment()))
                     ? budget.pageBytes()
                     : 0;
         }
-        if (key instanceof SegmentOrder.Owner(Candidate member)) {
+        if (key instanceof SegmentOrder.Owner(Candidate worker)) {
             long share = Math.max(1, window(segment) / (4L * order.ofOwners().size()));
-            return hasRoom(2) || (canPass() && (hasFewKeys() || isIdle(member)))
+            return hasRoom(2) || (canPass() && (hasFewKeys() || isIdle(worker)))
                     ? Math.min(budget.pageBytes(), share * segment.averageSize())
                     : 0;
         }
@@ -159,7 +159,7 @@ final class BacklogLoader {
     }
 
     /**
-     * Whether reading may continue although the window is full. Only messages for idle members are
+     * Whether reading may continue although the window is full. Only messages for idle workers are
      * then loaded; they can pile up if they are too large for their owner.
      */
     private boolean canPass() {
@@ -178,17 +178,17 @@ final class BacklogLoader {
     }
 
     /** Whether nothing in the window is ready for it. */
-    private static boolean isIdle(@Nullable Candidate member) {
-        return member != null && Member.of(member).waitingQueues() == 0;
+    private static boolean isIdle(@Nullable Candidate worker) {
+        return worker != null && Worker.of(worker).waitingQueues() == 0;
     }
 
-    /** Such a member's next message can only be in a shared segment. */
-    private boolean hasIdleMemberWithoutSegment() {
-        Roster members = group.roster();
-        for (int i = 0; i < members.rotationSize(); i++) {
-            Candidate member = members.inRotation(i);
-            if (isIdle(member) && (member.grant().qos() > 0 || !policy.ordersByKey())) {
-                QueueSegment own = order.ofOwner(new SegmentOrder.Owner(member));
+    /** Such a worker's next message can only be in a shared segment. */
+    private boolean hasIdleWorkerWithoutSegment() {
+        Roster workers = group.roster();
+        for (int i = 0; i < workers.rotationSize(); i++) {
+            Candidate worker = workers.inRotation(i);
+            if (isIdle(worker) && (worker.grant().qos() > 0 || !policy.ordersByKey())) {
+                QueueSegment own = order.ofOwner(new SegmentOrder.Owner(worker));
                 if (own == null || own.isEmpty()) {
                     return true;
                 }
@@ -232,7 +232,7 @@ final class BacklogLoader {
 
     /**
      * The segment that a message which was read moves to; null if it is loaded. A full window takes
-     * nothing for a member that has work there, nor for a key that has its share.
+     * nothing for a worker that has work there, nor for a key that has its share.
      */
     private @Nullable QueueSegment nextSegment(QueueSegment from, Message message, boolean full) {
         boolean shared = from.key() == null;
@@ -247,7 +247,7 @@ final class BacklogLoader {
         if (existing != null || !full) {
             return existing;
         }
-        if (keyOwner != null && !hasFewKeys() && !isIdle(keyOwner.member())) {
+        if (keyOwner != null && !hasFewKeys() && !isIdle(keyOwner.worker())) {
             return order.createFor(keyOwner);
         }
         long share = Math.max(1, window(from) / KEY_SHARE);

@@ -196,7 +196,7 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
         return group.quota.diskQuota(budget);
     }
 
-    /** Other members get past a slow one's messages only if those can be moved to disk. */
+    /** Other workers get past a slow one's messages only if those can be moved to disk. */
     @Override
     public boolean needsOverdraft() {
         return true;

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of a backlog that must stay in order: first those that members returned, oldest
+ * The messages of a backlog that must stay in order: first those that workers returned, oldest
  * first, then the others in order of arrival. Under {@code key_shared} each routing key has one,
  * which an unfinished delivery locks. Owned by the group's owner shard.
  */
@@ -61,7 +61,7 @@ final class BacklogQueue implements DispatchAttempt.SourceQueue {
     /** The arrival number of its head when {@link Backlog} last positioned it. */
     long age;
 
-    /** The wait list that it is in: that of one member, or that for any member. */
+    /** The wait list that it is in: that of one worker, or that for any worker. */
     @Nullable IndexedHeap<BacklogQueue> waitList;
 
     /** The back-pressure on the publishers of its key; set while the queue is long. */
@@ -185,7 +185,7 @@ final class BacklogQueue implements DispatchAttempt.SourceQueue {
         }
     }
 
-    /** The entries that members returned, in no particular order. */
+    /** The entries that workers returned, in no particular order. */
     List<BacklogEntry> returned() {
         return returned == null ? List.of() : List.copyOf(returned);
     }

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member's delivery counters. Only the member's shard writes them, without locked instructions;
+ * One worker's delivery counters. Only the worker's shard writes them, without locked instructions;
  * other threads may read slightly stale values.
  */
 public final class DeliveryCounters {
@@ -20,7 +20,7 @@ public final class DeliveryCounters {
     private long refused;
     private long redispatched;
 
-    /** The group's sum over former members; null until this member has left. */
+    /** The group's sum over former workers; null until this worker has left. */
     private @Nullable AtomicReference<Counts> former;
 
     /** A message was sent for the first time. */
@@ -41,7 +41,7 @@ public final class DeliveryCounters {
         forward(0, 0, 1, 0);
     }
 
-    /** A message was returned to the group for other members. */
+    /** A message was returned to the group for other workers. */
     public void countRedispatched() {
         REDISPATCHED.setOpaque(this, redispatched + 1);
         forward(0, 0, 0, 1);
@@ -71,7 +71,7 @@ public final class DeliveryCounters {
     }
 
     /**
-     * Counts since a member joined.
+     * Counts since a worker joined.
      *
      * @param delivered messages sent to it, without resends
      * @param acknowledged QoS 1 and 2 deliveries that it acknowledged

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Pauses dispatch in order-preserving groups until a disconnected member has returned its messages,
+ * Pauses dispatch in order-preserving groups until a disconnected worker has returned its messages,
  * so that its successor does not receive newer ones first. Owned by the session's shard.
  */
 public final class DispatchFence {

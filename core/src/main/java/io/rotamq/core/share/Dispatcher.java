@@ -14,8 +14,8 @@ import io.rotamq.core.trace.hook.GroupTrace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fast path of a shared subscription: dispatches a message to one member, on the shard that
- * received the publish. A message that no member can take now goes to the backlog on the group's
+ * The fast path of a shared subscription: dispatches a message to one worker, on the shard that
+ * received the publish. A message that no worker can take now goes to the backlog on the group's
  * owner shard ({@link GroupOwner}). There is one per shard.
  */
 public final class Dispatcher {
@@ -60,7 +60,7 @@ public final class Dispatcher {
     }
 
     /**
-     * Dispatches the message to a member, adds it to the backlog, or counts it as dropped.
+     * Dispatches the message to a worker, adds it to the backlog, or counts it as dropped.
      *
      * @param ref the group's reference to the stored message; null if it is not stored
      * @return the back-pressure that the publisher must wait for; null if there is none
@@ -73,20 +73,20 @@ public final class Dispatcher {
                 || group.sink() != null) {
             return backlog(group, policy, message, ref);
         }
-        Member member = choose(group, policy, message, null);
-        if (member == null) {
+        Worker worker = choose(group, policy, message, null);
+        if (worker == null) {
             return backlogOrDrop(group, policy, message, ref);
         }
         if (group.isPaused()) {
-            returnCredit(member, message);
+            returnCredit(worker, message);
             return backlog(group, policy, message, ref);
         }
-        port.deliver(member, attempt().grant(), message, attempt().epoch(), null, ref);
+        port.deliver(worker, attempt().grant(), message, attempt().epoch(), null, ref);
         return null;
     }
 
     /** Runs the group's strategy for a newly published message. */
-    @Nullable Member choose(Group group, Message message) {
+    @Nullable Worker choose(Group group, Message message) {
         return choose(group, group.policy(), message, null);
     }
 
@@ -95,7 +95,7 @@ public final class Dispatcher {
      *
      * @param from the message's backlog queue; null if it was just published
      */
-    @Nullable Member choose(
+    @Nullable Worker choose(
             Group group, GroupPolicy policy, Message message, @Nullable BacklogQueue from) {
         DispatchAttempt current = attempt == null ? new DispatchAttempt(message, seed) : attempt;
         attempt = current.reset(message, from);
@@ -120,18 +120,18 @@ public final class Dispatcher {
         if (policy.keyOwner() == null) {
             meter.dispatched(group.settings().choice().strategy());
         }
-        return Member.of(chosen);
+        return Worker.of(chosen);
     }
 
     /**
-     * Returns the credit claimed from the member chosen last, which does not get the message after
+     * Returns the credit claimed from the worker chosen last, which does not get the message after
      * all.
      */
-    void returnCredit(Member member, Message message) {
+    void returnCredit(Worker worker, Message message) {
         long epoch = attempt().epoch();
         if (epoch >= 0 && attempt().grant().qosOf(message) > 0) {
-            member.limit().endReservation();
-            port.unclaim(member, epoch);
+            worker.limit().endReservation();
+            port.unclaim(worker, epoch);
         }
     }
 
@@ -155,7 +155,7 @@ public final class Dispatcher {
         return null;
     }
 
-    /** The reason to drop a message that no member took; null if it can wait in the backlog. */
+    /** The reason to drop a message that no worker took; null if it can wait in the backlog. */
     @Nullable DropReason dropReason(Group group, Message message) {
         return dropReason(group, message, attempt());
     }
@@ -170,7 +170,7 @@ public final class Dispatcher {
         if (current.isTooLargeForAll()) {
             return DropReason.TOO_LARGE;
         }
-        return message.qos() == 0 && !group.roster().hasBlockedMember()
+        return message.qos() == 0 && !group.roster().hasBlockedWorker()
                 ? DropReason.NO_MEMBER
                 : null;
     }

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * monitor, and the counts are atomic. Only the backlog belongs to the owner shard.
  *
  * <p>Order [MQTT-4.6.0-5]: a publisher's shard increments {@link #pending()} before it posts a
- * message to the owner shard, which decrements it after posting that message to the member's shard.
+ * message to the owner shard, which decrements it after posting that message to the worker's shard.
  * While anything is pending, every publish goes through the owner shard. So two messages of one
- * publisher never overtake each other on their way to one member.
+ * publisher never overtake each other on their way to one worker.
  */
 public final class Group implements LogSubject {
     private final String shareName;
@@ -41,7 +41,7 @@ public final class Group implements LogSubject {
     private volatile GroupPolicy policy;
 
     /** Stands for the other node that owns the key queues, if any. Guarded by the monitor. */
-    private @Nullable Member keyOwner;
+    private @Nullable Worker keyOwner;
 
     /** Null on a standalone node. */
     private final @Nullable KeyOwnerResolver keyOwnerResolver;
@@ -62,7 +62,7 @@ public final class Group implements LogSubject {
     /** The number of unmatched calls of {@link #pauseDispatch}. */
     private final AtomicInteger pauses = new AtomicInteger();
 
-    private final GroupMembers members = new GroupMembers(this);
+    private final GroupWorkers workers = new GroupWorkers(this);
     private final DropCounts drops = new DropCounts(this);
 
     final PendingCounts pending = new PendingCounts();
@@ -129,8 +129,8 @@ public final class Group implements LogSubject {
         return roster;
     }
 
-    public GroupMembers members() {
-        return members;
+    public GroupWorkers workers() {
+        return workers;
     }
 
     public DropCounts drops() {
@@ -173,9 +173,9 @@ public final class Group implements LogSubject {
     /**
      * Sets the node that owns the key queues. The caller must request a drain.
      *
-     * @param remote a member that forwards every message to that node; null for this node
+     * @param remote a worker that forwards every message to that node; null for this node
      */
-    public synchronized void setKeyOwner(@Nullable Member remote) {
+    public synchronized void setKeyOwner(@Nullable Worker remote) {
         keyOwner = remote;
         GroupPolicy next = policy.next(policy.settings(), remote);
         if (!next.choosesLike(policy)) {
@@ -184,7 +184,7 @@ public final class Group implements LogSubject {
     }
 
     /** Forwards the whole backlog to another node, because this one is shutting down. */
-    public synchronized void handOverTo(Member successor) {
+    public synchronized void handOverTo(Worker successor) {
         switchPolicy(new GroupPolicy(policy.settings(), new ForwardToNode(successor), successor));
     }
 
@@ -220,7 +220,7 @@ public final class Group implements LogSubject {
 
     /** Whether messages may be on their way to or from another node. Owner shard only. */
     public boolean isInTransit() {
-        Member remote = policy.keyOwner();
+        Worker remote = policy.keyOwner();
         return pauses.get() > 0
                 || backlog.handOver != HandOverStage.NONE
                 || (remote != null && remote.recipient().awaitsAnswers());
@@ -233,20 +233,20 @@ public final class Group implements LogSubject {
 
     /** The other node that owns the key queues; null if this node does, or there are none. */
     public @Nullable String keyOwnerNode() {
-        Member remote = policy.keyOwner();
+        Worker remote = policy.keyOwner();
         return remote == null ? null : remote.recipient().node();
     }
 
-    /** Whether messages may wait for one member though others could take them. */
+    /** Whether messages may wait for one worker though others could take them. */
     public boolean hasAffinity() {
         return strategy().hasAffinity();
     }
 
     /**
-     * Whether a lost member's messages must be returned before its successor gets newer ones. Key
+     * Whether a lost worker's messages must be returned before its successor gets newer ones. Key
      * locks make that unnecessary.
      */
-    public boolean ordersAcrossMembers() {
+    public boolean ordersAcrossWorkers() {
         GroupPolicy now = policy;
         return now.strategy().hasAffinity() && !now.locksKeysLocally();
     }
@@ -266,7 +266,7 @@ public final class Group implements LogSubject {
     }
 
     /**
-     * An operator's pause stops deliveries to members, but not forwarding to the backlog's owner.
+     * An operator's pause stops deliveries to workers, but not forwarding to the backlog's owner.
      */
     boolean isPaused() {
         GroupPolicy now = policy;
@@ -278,7 +278,7 @@ public final class Group implements LogSubject {
 
     /** Whether messages can leave the backlog, so that slowing its publishers may help. */
     boolean isConsuming() {
-        return roster.hasOnlineMember() && !settings().get(GroupOption.PAUSED);
+        return roster.hasOnlineWorker() && !settings().get(GroupOption.PAUSED);
     }
 
     /**
@@ -356,24 +356,24 @@ public final class Group implements LogSubject {
     }
 
     /**
-     * Whether the last member has left. An ended group stores nothing and is never joined again.
+     * Whether the last worker has left. An ended group stores nothing and is never joined again.
      */
     public boolean hasEnded() {
         return ended;
     }
 
     /**
-     * Whether its QoS 1 and 2 messages are stored, which they are while any member's session is.
+     * Whether its QoS 1 and 2 messages are stored, which they are while any worker's session is.
      */
     public boolean isDurable() {
-        return members.hasDurable();
+        return workers.hasDurable();
     }
 
     /**
      * Locks the routing key of a recovered delivery; null unless this node orders the group by key.
      */
     public @Nullable KeyLock restoreLock(Message message) {
-        // The recovered members may have changed the type, and no shard has run since.
+        // The recovered workers may have changed the type, and no shard has run since.
         backlog.switchPolicy(policy);
         return backlog.policy().locksKeysLocally()
                 ? backlog.lock(backlog.queueOf(message), this, message)
@@ -381,17 +381,17 @@ public final class Group implements LogSubject {
     }
 
     /**
-     * Whether a member of a {@code key_shared} group is waiting for work. The backlog then belongs
-     * to other members' keys, and slowing the whole group's publishers would delay this one's too.
+     * Whether a worker of a {@code key_shared} group is waiting for work. The backlog then belongs
+     * to other workers' keys, and slowing the whole group's publishers would delay this one's too.
      */
     boolean hasIdleKeyOwner() {
         if (!policy.locksKeysLocally() || settings().get(GroupOption.PAUSED)) {
             return false;
         }
-        Roster members = roster;
-        for (int i = 0; i < members.rotationSize(); i++) {
-            Member member = Member.of(members.inRotation(i));
-            if (member.credit() > 0 && member.waitingQueues() == 0 && member.grant().qos() > 0) {
+        Roster workers = roster;
+        for (int i = 0; i < workers.rotationSize(); i++) {
+            Worker worker = Worker.of(workers.inRotation(i));
+            if (worker.credit() > 0 && worker.waitingQueues() == 0 && worker.grant().qos() > 0) {
                 return true;
             }
         }
@@ -399,7 +399,7 @@ public final class Group implements LogSubject {
     }
 
     /**
-     * Whether a member waits for its keys, and the backlog could take that many more messages of
+     * Whether a worker waits for its keys, and the backlog could take that many more messages of
      * any one key without coming near a limit.
      */
     public boolean wantsMoreKeys(int messages) {
@@ -420,14 +420,14 @@ public final class Group implements LogSubject {
             oldest = Math.max(oldest, retry.entry.message().age(now));
         }
         int ready = backlog.unassigned(false).size() + backlog.unassigned(true).size();
-        Roster members = roster;
-        for (int i = 0; i < members.size(); i++) {
-            ready += Member.of(members.member(i)).waitingQueues();
+        Roster workers = roster;
+        for (int i = 0; i < workers.size(); i++) {
+            ready += Worker.of(workers.worker(i)).waitingQueues();
         }
         pending.measured(oldest, ready);
     }
 
-    /** Ends the group if its last member has left. The caller holds the monitor. */
+    /** Ends the group if its last worker has left. The caller holds the monitor. */
     boolean endIfEmpty() {
         ended = roster.isEmpty();
         if (ended) {
@@ -450,9 +450,9 @@ public final class Group implements LogSubject {
         fields.accept("group", identity);
     }
 
-    /** The counts of present and former members, which never decrease; any thread. */
+    /** The counts of present and former workers, which never decrease; any thread. */
     public DeliveryCounters.Counts totals() {
-        return members.totals();
+        return workers.totals();
     }
 
     /** The group's approximate current state; any thread. */

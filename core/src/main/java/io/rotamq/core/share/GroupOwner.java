@@ -23,9 +23,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the backlogs of the groups that one shard owns. It queues the messages that no member could
- * take, and dispatches them in order of arrival when a member has credit again, a key is unlocked,
- * or a group's members or settings change.
+ * Runs the backlogs of the groups that one shard owns. It queues the messages that no worker could
+ * take, and dispatches them in order of arrival when a worker has credit again, a key is unlocked,
+ * or a group's workers or settings change.
  */
 public final class GroupOwner {
     private final GroupPort port;
@@ -81,7 +81,7 @@ public final class GroupOwner {
         BacklogQueue queue = backlog.queueOf(message);
         if (!queue.isFree()) {
             backlog.add(queue, entry);
-            // Without new credit, every member would be asked in vain.
+            // Without new credit, every worker would be asked in vain.
             if (backlog.creditReturned || group.hasAffinity() || group.isFull()) {
                 backlog.creditReturned = false;
                 dispatchUnassigned(group);
@@ -200,7 +200,7 @@ public final class GroupOwner {
     }
 
     /**
-     * Requeues messages that a member did not complete, ahead of the others. They are already
+     * Requeues messages that a worker did not complete, ahead of the others. They are already
      * counted as pending.
      */
     public void requeue(Group group, List<BacklogEntry> returned) {
@@ -220,7 +220,7 @@ public final class GroupOwner {
                 backlog.addReturned(queue, entry);
                 backlog.park(queue, ready);
             } else {
-                // The offering member has already resumed it, so no drop is counted.
+                // The offering worker has already resumed it, so no drop is counted.
                 accounting.discard(group, entry, DropReason.EXPIRED);
             }
         }
@@ -278,7 +278,7 @@ public final class GroupOwner {
         return queue;
     }
 
-    /** Tries to dispatch every queue, after the members or their credit have changed. */
+    /** Tries to dispatch every queue, after the workers or their credit have changed. */
     public void drain(Group group) {
         if (group.hasEnded()) {
             end(group);
@@ -296,17 +296,17 @@ public final class GroupOwner {
     }
 
     /**
-     * A member has credit again: dispatches the queues that wait for it, then those that wait for
-     * any member.
+     * A worker has credit again: dispatches the queues that wait for it, then those that wait for
+     * any worker.
      */
-    public void dispatchTo(Member member) {
-        Group group = member.group();
+    public void dispatchTo(Worker worker) {
+        Group group = worker.group();
         if (group.hasEnded()) {
             end(group);
             return;
         }
         currentBacklog(group);
-        dispatcher.dispatch(group, member.waitList());
+        dispatcher.dispatch(group, worker.waitList());
         dispatchUnassigned(group);
         afterChange(group);
     }
@@ -316,7 +316,7 @@ public final class GroupOwner {
         dispatcher.dispatch(group, group.backlog.unassigned(false));
     }
 
-    /** The last member has left: drops the backlog. */
+    /** The last worker has left: drops the backlog. */
     public void end(Group group) {
         Backlog backlog = group.backlog;
         if (backlog.pages != null) {

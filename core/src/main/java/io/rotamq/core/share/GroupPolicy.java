@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
  * A group's settings and the strategy built from them. Replaced as a whole, so that no shard sees
  * the strategy of one rule with the limits of another.
  *
- * @param keyOwner the member that forwards every message to another node, which owns the key queues
+ * @param keyOwner the worker that forwards every message to another node, which owns the key queues
  *     or takes over the backlog; otherwise null
  */
-record GroupPolicy(GroupSettings settings, Strategy strategy, @Nullable Member keyOwner) {
+record GroupPolicy(GroupSettings settings, Strategy strategy, @Nullable Worker keyOwner) {
     /**
      * @param remote stands for the other node that owns the key queues, if any
      */
-    static GroupPolicy of(GroupSettings settings, @Nullable Member remote) {
-        Member keyOwner = ordersByKey(settings) ? remote : null;
+    static GroupPolicy of(GroupSettings settings, @Nullable Worker remote) {
+        Worker keyOwner = ordersByKey(settings) ? remote : null;
         Strategy strategy =
                 keyOwner == null ? Strategy.of(settings.choice()) : new ForwardToNode(keyOwner);
         return new GroupPolicy(settings, strategy, keyOwner);
@@ -30,8 +30,8 @@ record GroupPolicy(GroupSettings settings, Strategy strategy, @Nullable Member k
      * unchanged.
      */
     @SuppressWarnings("ReferenceEquality") // compares by identity
-    GroupPolicy next(GroupSettings changed, @Nullable Member remote) {
-        Member owner = ordersByKey(changed) ? remote : null;
+    GroupPolicy next(GroupSettings changed, @Nullable Worker remote) {
+        Worker owner = ordersByKey(changed) ? remote : null;
         boolean same = changed.choice().equals(settings.choice()) && owner == keyOwner;
         return same ? new GroupPolicy(changed, strategy, keyOwner) : of(changed, remote);
     }
@@ -40,7 +40,7 @@ record GroupPolicy(GroupSettings settings, Strategy strategy, @Nullable Member k
         return settings.choice().strategy() == StrategyName.KEY_SHARED;
     }
 
-    /** Whether both choose members and assign queues in the same way. */
+    /** Whether both choose workers and assign queues in the same way. */
     @SuppressWarnings("ReferenceEquality") // each instance has its own state
     boolean choosesLike(GroupPolicy other) {
         return strategy == other.strategy;
@@ -61,9 +61,9 @@ record GroupPolicy(GroupSettings settings, Strategy strategy, @Nullable Member k
      *
      * @param sourced whether a stream feeds the group, so that its own type replaces the strategy
      */
-    int memberLimit(boolean sourced) {
+    int workerLimit(boolean sourced) {
         boolean exclusive = !sourced && settings.choice().strategy() == StrategyName.EXCLUSIVE;
-        return exclusive ? 1 : settings.maximumMembers();
+        return exclusive ? 1 : settings.maximumWorkers();
     }
 
     /**

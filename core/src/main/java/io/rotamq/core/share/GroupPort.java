@@ -18,16 +18,16 @@ public interface GroupPort {
     default void schedule(long at, Runnable action) {}
 
     /**
-     * Posts a message to the member's shard, behind everything posted there before.
+     * Posts a message to the worker's shard, behind everything posted there before.
      *
-     * @param grant the member's grant when it was chosen
+     * @param grant the worker's grant when it was chosen
      * @param epoch the window epoch of the claimed credit, or {@link
      *     DispatchAttempt#QUEUED_OFFLINE}
      * @param keyLock the lock on its routing key; null if there is none
      * @param ref its reference to the stored message; null if it is not stored
      */
     void deliver(
-            Member member,
+            Worker worker,
             Grant grant,
             Message message,
             long epoch,
@@ -35,7 +35,7 @@ public interface GroupPort {
             @Nullable MessageRef ref);
 
     /** Returns the credit that was claimed for a message which is not sent after all. */
-    void unclaim(Member member, long epoch);
+    void unclaim(Worker worker, long epoch);
 
     /** Deletes the store reference of a message that was dropped or completed. */
     default void drop(@Nullable MessageRef ref) {}
@@ -66,7 +66,7 @@ public interface GroupPort {
     /** Posts a message to the group's owner shard, for its backlog. */
     void enqueue(Group group, Message message, @Nullable MessageRef ref);
 
-    /** Tells the session that offered a delivery that another member has taken it. */
+    /** Tells the session that offered a delivery that another worker has taken it. */
     void offerTaken(RedeliveryOffer offer);
 
     /** Tells every shard to resume the publishers that this back-pressure slowed. */

@@ -24,7 +24,7 @@ final class GroupQuota {
     private static final int SMALL = 16;
 
     /**
-     * A group with an online member may use one part in this many, even when memory is exhausted.
+     * A group with an online worker may use one part in this many, even when memory is exhausted.
      */
     private static final int GUARANTEED = 64;
 
@@ -162,6 +162,6 @@ final class GroupQuota {
     }
 
     private boolean isOnline() {
-        return group.roster().hasOnlineMember();
+        return group.roster().hasOnlineWorker();
     }
 }

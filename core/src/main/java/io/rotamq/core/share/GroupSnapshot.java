@@ -9,8 +9,8 @@ import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Recipient;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.strategy.Strategy;
-import io.rotamq.core.workload.ConsumerLoad;
 import io.rotamq.core.workload.DropCounts;
+import io.rotamq.core.workload.WorkerLoad;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param owner index of the shard that owns the backlog
  * @param cursor the next index in the rotation, if the strategy has one cursor per group; else -1
  * @param next the next or active client; null if that depends on the message
- * @param members in rotation order
+ * @param workers in rotation order
  * @param drops the group's dropped messages since its creation, for each reason that occurred
  * @param jobs this node's part of the group's work
  */
@@ -36,19 +36,19 @@ public record GroupSnapshot(
         long cursor,
         @Nullable String next,
         Waiting waiting,
-        List<MemberSnapshot> members,
+        List<WorkerSnapshot> workers,
         Map<DropReason, Long> drops,
         Jobs jobs) {
 
     /**
      * The group's work on this node. Times are refreshed once a second.
      *
-     * @param inflight deliveries that connected members have not acknowledged
+     * @param inflight deliveries that connected workers have not acknowledged
      * @param oldestMillis the age of the oldest message that is queued or in flight; 0 if none is
-     * @param longestRunningMillis the longest time that a member has spent on its current job
+     * @param longestRunningMillis the longest time that a worker has spent on its current job
      * @param jobMillis the recent mean time of a job; negative if none has ended
      * @param runnable how many workers could be busy now, given the order that the strategy keeps
-     * @param oldestQueuedMillis the age of the oldest message that no member has
+     * @param oldestQueuedMillis the age of the oldest message that no worker has
      */
     public record Jobs(
             int inflight,
@@ -71,18 +71,18 @@ public record GroupSnapshot(
     }
 
     /**
-     * What a member works on. Only its own node knows the figures.
+     * What a worker works on. Only its own node knows the figures.
      *
      * @param runningMillis the time spent on its oldest unacknowledged job, without the time behind
      *     earlier ones
-     * @param standby whether it is connected, and gets nothing until the active member leaves
+     * @param standby whether it is connected, and gets nothing until the active worker leaves
      * @param silentMillis how long it has had a job, also of a durable group, without a report; 0
      *     until a report is due
      */
     public record Work(int inflight, long runningMillis, boolean standby, long silentMillis) {
         public static final Work NONE = new Work(0, 0, false);
 
-        /** Of a member that does not report. */
+        /** Of a worker that does not report. */
         public Work(int inflight, long runningMillis, boolean standby) {
             this(inflight, runningMillis, standby, runningMillis);
         }
@@ -123,7 +123,7 @@ public record GroupSnapshot(
     }
 
     /**
-     * One member.
+     * One worker.
      *
      * @param node the node that has the session; null for this one
      * @param shard index of the shard that owns the session; -1 on another node
@@ -132,7 +132,7 @@ public record GroupSnapshot(
      * @param keyFilters globs of the keys that it accepts; empty for all keys
      * @param connection null while the client is offline
      */
-    public record MemberSnapshot(
+    public record WorkerSnapshot(
             String clientId,
             @Nullable String node,
             int shard,
@@ -144,7 +144,7 @@ public record GroupSnapshot(
             Work work) {}
 
     /**
-     * A member's current connection.
+     * A worker's current connection.
      *
      * @param window the number of QoS 1 and 2 deliveries that may be in flight; in a durable group,
      *     of jobs that may be unsettled
@@ -154,34 +154,34 @@ public record GroupSnapshot(
     public record ConnectionSnapshot(
             String remoteAddress, int window, int used, boolean socketFull) {}
 
-    /** The number of connected members. */
+    /** The number of connected workers. */
     public int connected() {
         int connected = 0;
-        for (MemberSnapshot member : members) {
-            connected += member.connection() == null ? 0 : 1;
+        for (WorkerSnapshot worker : workers) {
+            connected += worker.connection() == null ? 0 : 1;
         }
         return connected;
     }
 
-    /** The counts of all members together. */
+    /** The counts of all workers together. */
     public DeliveryCounters.Counts counts() {
         DeliveryCounters.Counts sum = DeliveryCounters.Counts.NONE;
-        for (MemberSnapshot member : members) {
-            sum = sum.plus(member.counts());
+        for (WorkerSnapshot worker : workers) {
+            sum = sum.plus(worker.counts());
         }
         return sum;
     }
 
     static GroupSnapshot of(Group group, DropCounts drops) {
         Roster roster = group.roster();
-        List<MemberSnapshot> members = new ArrayList<>(roster.size());
+        List<WorkerSnapshot> workers = new ArrayList<>(roster.size());
         Strategy strategy = group.strategy();
         Candidate next = strategy.next(roster);
-        Candidate active = hasOneActiveMember(group) ? next : null;
+        Candidate active = hasOneActiveWorker(group) ? next : null;
         for (int i = 0; i < roster.size(); i++) {
-            Member member = Member.of(roster.member(i));
-            if (member.hasSession()) {
-                members.add(member(member, active != null && !active.equals(member)));
+            Worker worker = Worker.of(roster.worker(i));
+            if (worker.hasSession()) {
+                workers.add(worker(worker, active != null && !active.equals(worker)));
             }
         }
         return new GroupSnapshot(
@@ -192,12 +192,12 @@ public record GroupSnapshot(
                 strategy.cursor(),
                 next == null ? null : next.recipient().clientId(),
                 waiting(group),
-                members,
+                workers,
                 drops.byReason(),
                 jobs(group, roster));
     }
 
-    private static boolean hasOneActiveMember(Group group) {
+    private static boolean hasOneActiveWorker(Group group) {
         StrategyName strategy = group.settings().choice().strategy();
         return strategy == StrategyName.FAILOVER || strategy == StrategyName.EXCLUSIVE;
     }
@@ -210,16 +210,16 @@ public record GroupSnapshot(
         long running = 0;
         DoubleSummaryStatistics times = new DoubleSummaryStatistics();
         for (int i = 0; i < roster.size(); i++) {
-            Member member = Member.of(roster.member(i));
-            Work work = work(member, false);
+            Worker worker = Worker.of(roster.worker(i));
+            Work work = work(worker, false);
             if (work.inflight() > 0) {
                 inflight += work.inflight();
                 busy++;
                 running = Math.max(running, work.runningMillis());
-                oldest = Math.max(oldest, member.jobTimes().oldestMillis());
+                oldest = Math.max(oldest, worker.jobTimes().oldestMillis());
             }
-            if (member.jobTimes().meanMillis() >= 0) {
-                times.accept(member.jobTimes().meanMillis());
+            if (worker.jobTimes().meanMillis() >= 0) {
+                times.accept(worker.jobTimes().meanMillis());
             }
         }
         return new Jobs(
@@ -231,32 +231,32 @@ public record GroupSnapshot(
                 oldestQueued);
     }
 
-    /** A key is one job at a time; a topic or publisher with affinity needs one member. */
-    private static int runnable(Group group, int inflight, int busyMembers) {
+    /** A key is one job at a time; a topic or publisher with affinity needs one worker. */
+    private static int runnable(Group group, int inflight, int busyWorkers) {
         int queued = Math.max(0, group.pending() - group.backlog.retrying());
         int readyQueues = Math.min(queued, group.pending.readyQueues());
-        if (hasOneActiveMember(group)) {
+        if (hasOneActiveWorker(group)) {
             return Math.min(1, inflight + queued);
         }
         if (group.ordersByKey()) {
             return inflight + readyQueues;
         }
-        return group.hasAffinity() ? Math.max(busyMembers, readyQueues) : inflight + queued;
+        return group.hasAffinity() ? Math.max(busyWorkers, readyQueues) : inflight + queued;
     }
 
-    private static Work work(Member member, boolean passive) {
-        if (!member.recipient().isOnline()) {
+    private static Work work(Worker worker, boolean passive) {
+        if (!worker.recipient().isOnline()) {
             return Work.NONE;
         }
-        int inflight = member.limit().inflight();
-        ConsumerLoad consumer = member.consumer();
+        int inflight = worker.limit().inflight();
+        WorkerLoad load = worker.worker();
         return new Work(
                 inflight,
-                inflight == 0 ? 0 : member.jobTimes().runningMillis(),
+                inflight == 0 ? 0 : worker.jobTimes().runningMillis(),
                 passive,
                 Math.max(
-                        inflight == 0 ? 0 : member.jobTimes().silentMillis(),
-                        consumer == null ? 0 : consumer.silentMillis()));
+                        inflight == 0 ? 0 : worker.jobTimes().silentMillis(),
+                        load == null ? 0 : load.silentMillis()));
     }
 
     private static Waiting waiting(Group group) {
@@ -271,32 +271,31 @@ public record GroupSnapshot(
                 group.backlog.retrying());
     }
 
-    private static MemberSnapshot member(Member member, boolean passive) {
-        Recipient recipient = member.recipient();
+    private static WorkerSnapshot worker(Worker worker, boolean passive) {
+        Recipient recipient = worker.recipient();
         ConnectionDetails details = recipient.connectionDetails();
-        return new MemberSnapshot(
+        return new WorkerSnapshot(
                 recipient.clientId(),
                 recipient.node(),
                 recipient.shard(),
-                member.grant().qos(),
-                member.queuesWhileOffline(),
-                member.keys().globs(),
-                details == null ? null : connection(member, details),
-                member.counters().counts(),
-                work(member, passive));
+                worker.grant().qos(),
+                worker.queuesWhileOffline(),
+                worker.keys().globs(),
+                details == null ? null : connection(worker, details),
+                worker.counters().counts(),
+                work(worker, passive));
     }
 
     /** A job that is settled explicitly outlasts its place in the session's window. */
-    private static ConnectionSnapshot connection(Member member, ConnectionDetails details) {
-        Window window = member.recipient().window();
-        ConsumerLoad consumer = member.consumer();
-        int size =
-                consumer == null ? member.limit().within(details.window()) : consumer.windowSize();
-        int occupied = size - Math.min(window.free(), member.limit().credit());
+    private static ConnectionSnapshot connection(Worker worker, ConnectionDetails details) {
+        Window window = worker.recipient().window();
+        WorkerLoad load = worker.worker();
+        int size = load == null ? worker.limit().within(details.window()) : load.windowSize();
+        int occupied = size - Math.min(window.free(), worker.limit().credit());
         return new ConnectionSnapshot(
                 details.remoteAddress(),
                 size,
-                Math.max(0, Math.max(occupied, consumer == null ? 0 : consumer.unsettled())),
+                Math.max(0, Math.max(occupied, load == null ? 0 : load.unsettled())),
                 window.peek() == Window.BLOCKED);
     }
 }

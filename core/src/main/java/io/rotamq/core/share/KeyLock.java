@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * belong to the group's owner shard.
  *
  * <p>A delivery that was offered to the group ({@link RedeliveryOffer}) can be resumed by its
- * member at any moment. The group then finds the offer closed and applies the same lock again,
+ * worker at any moment. The group then finds the offer closed and applies the same lock again,
  * unless the session has ended it meanwhile.
  */
 public final class KeyLock {

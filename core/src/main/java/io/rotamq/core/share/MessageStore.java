@@ -114,12 +114,12 @@ public final class MessageStore {
         return moved;
     }
 
-    /** Records that a QoS 2 message may have been sent to a member whose session is not stored. */
+    /** Records that a QoS 2 message may have been sent to a worker whose session is not stored. */
     public void markSent(MessageRef backlog) {
         execute(backlog.backlogRecord(true), backlog.stored());
     }
 
-    /** Undoes {@link #markSent}: the message was not sent, so any member may get it. */
+    /** Undoes {@link #markSent}: the message was not sent, so any worker may get it. */
     public void markUnsent(MessageRef backlog) {
         execute(backlog.backlogRecord(false), backlog.stored());
     }

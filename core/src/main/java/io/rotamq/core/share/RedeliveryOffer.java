@@ -4,8 +4,8 @@ import io.rotamq.core.strategy.Recipient;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * An unacknowledged QoS 1 delivery of a disconnected member, offered to the rest of its group.
- * Exactly one side wins, by compare-and-set: the group's owner shard takes it for another member,
+ * An unacknowledged QoS 1 delivery of a disconnected worker, offered to the rest of its group.
+ * Exactly one side wins, by compare-and-set: the group's owner shard takes it for another worker,
  * or the original session reclaims it when its client reconnects.
  *
  * <p>So a CONNACK needs no round trip to the group's shard.
@@ -33,7 +33,7 @@ public final class RedeliveryOffer {
     }
 
     /**
-     * Takes it for another member, or to drop it; false if it was reclaimed. Called by the owner
+     * Takes it for another worker, or to drop it; false if it was reclaimed. Called by the owner
      * shard.
      */
     boolean take() {

@@ -134,7 +134,7 @@ final class RetryScheduler {
         if (due == RetryDelays.NONE || delay <= 0) {
             return null;
         }
-        Member keyOwner = group.backlog.policy().keyOwner();
+        Worker keyOwner = group.backlog.policy().keyOwner();
         if (keyOwner == null && !stopping) {
             Failure.Request rest = new Failure.Request.Retry(delay);
             add(group, entry, new Failure(0, FailureReason.REJECTED, "", false, "", rest), delay);

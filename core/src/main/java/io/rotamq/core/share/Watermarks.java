@@ -5,7 +5,7 @@ import io.rotamq.core.port.GroupSettings.BacklogLimits;
 
 /**
  * When a group's publishers are slowed, and when they are released. Slowing makes input follow
- * output, so the high-water mark applies only while a member is online, and only to what was added
+ * output, so the high-water mark applies only while a worker is online, and only to what was added
  * since one is. Near a hard limit publishers are slowed in any case. Updated by the group's owner
  * shard, read by all.
  */
@@ -17,7 +17,7 @@ final class Watermarks {
 
     private final Group group;
 
-    /** What remains of the backlog that built up while no member was online. */
+    /** What remains of the backlog that built up while no worker was online. */
     private volatile int offlineMessages;
 
     private volatile long offlineBytes;
@@ -26,7 +26,7 @@ final class Watermarks {
         this.group = group;
     }
 
-    /** After the backlog or the members changed. */
+    /** After the backlog or the workers changed. */
     void update() {
         int messages = group.pending();
         if (messages == offlineMessages) {

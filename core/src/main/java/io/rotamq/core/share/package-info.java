@@ -1,6 +1,6 @@
 /**
- * Shared subscriptions: groups, their members and backlogs, key locks, back-pressure and
- * redispatch. Start at {@link io.rotamq.core.share.Group}. The strategies choose the member, and
+ * Shared subscriptions: groups, their workers and backlogs, key locks, back-pressure and
+ * redispatch. Start at {@link io.rotamq.core.share.Group}. The strategies choose the worker, and
  * sessions talk to the client.
  */
 @NullMarked

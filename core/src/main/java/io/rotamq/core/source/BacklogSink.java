@@ -4,7 +4,7 @@ import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
 
-/** Takes a group's backlog into its stream, in place of the group's members. */
+/** Takes a group's backlog into its stream, in place of the group's workers. */
 public interface BacklogSink {
     /** The identifier of the durable subscription that gets the messages. Any thread. */
     long subscription();

@@ -2,10 +2,10 @@ package io.rotamq.core.source;
 
 /** Feeds a share group in place of live publishes. Called on any shard; must only post work. */
 public interface GroupSource {
-    /** A member joined, left, subscribed again, connected or disconnected. */
-    void membersChanged();
+    /** A worker joined, left, subscribed again, connected or disconnected. */
+    void workersChanged();
 
-    /** A member that could take nothing can take a message again. */
+    /** A worker that could take nothing can take a message again. */
     void creditAvailable();
 
     /** It no longer feeds the group. */

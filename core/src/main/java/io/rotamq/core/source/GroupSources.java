@@ -59,10 +59,10 @@ public final class GroupSources {
         return sources.containsKey(group);
     }
 
-    public void membersChanged(String group) {
+    public void workersChanged(String group) {
         GroupSource source = sources.get(group);
         if (source != null) {
-            source.membersChanged();
+            source.workersChanged();
         }
     }
 

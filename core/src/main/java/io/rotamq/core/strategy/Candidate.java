@@ -5,8 +5,8 @@ import io.rotamq.core.flow.Window;
 import io.rotamq.core.index.Ranked;
 
 /**
- * A group member as a strategy sees it: its position, grant, key filter and window. Read by any
- * shard; the grant and the key filter are replaced when the client subscribes again.
+ * A worker as a strategy sees it: its position, grant, key filter and window. Read by any shard;
+ * the grant and the key filter are replaced when the client subscribes again.
  */
 public abstract class Candidate implements Ranked {
     private final Recipient recipient;
@@ -16,7 +16,7 @@ public abstract class Candidate implements Ranked {
     private volatile Grant grant;
     private volatile KeyFilter keys = KeyFilter.ALL_KEYS;
 
-    /** Set by the group before the member is visible to other shards. */
+    /** Set by the group before the worker is visible to other shards. */
     private long position;
 
     private volatile long onlineSince = Long.MAX_VALUE;
@@ -94,7 +94,7 @@ public abstract class Candidate implements Ranked {
         keys = replaced;
     }
 
-    /** Its join position, from 1, which orders the members of a group. */
+    /** Its join position, from 1, which orders the workers of a group. */
     @Override
     public final long position() {
         return position;
@@ -130,7 +130,7 @@ public abstract class Candidate implements Ranked {
     public abstract boolean queuesWhileOffline();
 
     /**
-     * Whether other backlog queues wait for this member and so have priority over this one. Owner
+     * Whether other backlog queues wait for this worker and so have priority over this one. Owner
      * shard only.
      */
     public abstract boolean isAwaitedBefore(DispatchAttempt.SourceQueue queue);

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to dispatch a message. The strategy tries members in its own order; the attempt
+ * One attempt to dispatch a message. The strategy tries workers in its own order; the attempt
  * claims a credit from the first that can take the message, and records those that were skipped.
  * Each shard reuses one instance, so an attempt allocates nothing; {@link #result()} makes an
  * immutable copy of the result.
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class DispatchAttempt {
     /**
      * Replaces the epoch when no credit was claimed, because the message is queued for an offline
-     * member.
+     * worker.
      */
     public static final long QUEUED_OFFLINE = -4;
 
@@ -88,64 +88,64 @@ public final class DispatchAttempt {
     }
 
     /**
-     * Chooses the member and claims its credit if it can take the message; otherwise records why
+     * Chooses the worker and claims its credit if it can take the message; otherwise records why
      * not.
      */
-    public boolean tryMember(Candidate member) {
-        Recipient recipient = member.recipient();
+    public boolean tryWorker(Candidate worker) {
+        Recipient recipient = worker.recipient();
         // Read once: the client may replace it meanwhile, and the credit has to match the QoS.
-        Grant offered = member.grant();
+        Grant offered = worker.grant();
         if (!recipient.fits(message, offered)) {
-            return skip(member, SkipReason.TOO_LARGE);
+            return skip(worker, SkipReason.TOO_LARGE);
         }
-        if (queue != null && isAwaited(member, queue)) {
-            return skip(member, SkipReason.WINDOW_FULL);
+        if (queue != null && isAwaited(worker, queue)) {
+            return skip(worker, SkipReason.WINDOW_FULL);
         }
         boolean usesCredit = offered.qosOf(message) > 0;
-        long answer = usesCredit ? credit(member) : member.window().peek();
-        if (answer == Window.OFFLINE && usesCredit && member.queuesWhileOffline()) {
+        long answer = usesCredit ? credit(worker) : worker.window().peek();
+        if (answer == Window.OFFLINE && usesCredit && worker.queuesWhileOffline()) {
             answer = recipient.hasOfflineRoom() ? QUEUED_OFFLINE : Window.FULL;
         }
         if (answer < 0 && answer != QUEUED_OFFLINE) {
-            return skip(member, SkipReason.of(answer));
+            return skip(worker, SkipReason.of(answer));
         }
-        chosen = member;
+        chosen = worker;
         grant = offered;
         epoch = answer;
         return true;
     }
 
-    private long credit(Candidate member) {
-        return dryRun ? member.peek() : member.claim();
+    private long credit(Candidate worker) {
+        return dryRun ? worker.peek() : worker.claim();
     }
 
-    /** A returned credit belongs to the queues that already wait for this member. */
-    private static boolean isAwaited(Candidate member, SourceQueue queue) {
-        return member.isAwaitedBefore(queue)
-                && member.recipient().window().peek() != Window.OFFLINE;
+    /** A returned credit belongs to the queues that already wait for this worker. */
+    private static boolean isAwaited(Candidate worker, SourceQueue queue) {
+        return worker.isAwaitedBefore(queue)
+                && worker.recipient().window().peek() != Window.OFFLINE;
     }
 
-    /** The outcome of trying the member that a message has affinity to. */
+    /** The outcome of trying the worker that a message has affinity to. */
     public enum Answer {
         ACCEPTED,
         /** It is connected but full. The message waits for it, to preserve affinity and order. */
         FULL,
-        /** It is offline or can never take the message, so the next member may be tried. */
+        /** It is offline or can never take the message, so the next worker may be tried. */
         UNAVAILABLE
     }
 
     /**
-     * Like {@link #tryMember}, for a member that the message waits for as long as it is connected.
+     * Like {@link #tryWorker}, for a worker that the message waits for as long as it is connected.
      */
-    public Answer tryOwner(Candidate member) {
-        if (tryMember(member)) {
+    public Answer tryOwner(Candidate worker) {
+        if (tryWorker(worker)) {
             return Answer.ACCEPTED;
         }
         SkipReason reason = lastReason();
         if (reason != SkipReason.WINDOW_FULL && reason != SkipReason.SOCKET_FULL) {
             return Answer.UNAVAILABLE;
         }
-        awaited = member;
+        awaited = worker;
         return Answer.FULL;
     }
 
@@ -159,18 +159,18 @@ public final class DispatchAttempt {
         return hashOwners;
     }
 
-    /** Records that no member in the rotation accepts the message's routing key. */
+    /** Records that no worker in the rotation accepts the message's routing key. */
     void keyFiltered() {
         keyFiltered = true;
     }
 
-    /** Whether the message is to be dropped, because no member accepts its routing key. */
+    /** Whether the message is to be dropped, because no worker accepts its routing key. */
     public boolean isKeyFiltered() {
         return keyFiltered;
     }
 
     /**
-     * The member that the message must wait for, though others might have credit; null if there is
+     * The worker that the message must wait for, though others might have credit; null if there is
      * none.
      */
     public @Nullable Candidate awaited() {
@@ -182,7 +182,7 @@ public final class DispatchAttempt {
         return epoch;
     }
 
-    /** The chosen member's grant at the time of the choice, which determines the delivery's QoS. */
+    /** The chosen worker's grant at the time of the choice, which determines the delivery's QoS. */
     public Grant grant() {
         Grant granted = grant;
         if (granted == null) {
@@ -191,21 +191,21 @@ public final class DispatchAttempt {
         return granted;
     }
 
-    /** Why the member tried last was skipped. */
+    /** Why the worker tried last was skipped. */
     SkipReason lastReason() {
         return reasons[count - 1];
     }
 
-    /** Whether the member, which was tried last, is offline and out of the rotation. */
-    boolean isGone(Candidate member) {
-        return lastReason() == SkipReason.DISCONNECTED && !member.queuesWhileOffline();
+    /** Whether the worker, which was tried last, is offline and out of the rotation. */
+    boolean isGone(Candidate worker) {
+        return lastReason() == SkipReason.DISCONNECTED && !worker.queuesWhileOffline();
     }
 
     public int skippedCount() {
         return count;
     }
 
-    /** One of the {@link #skippedCount} skipped members. */
+    /** One of the {@link #skippedCount} skipped workers. */
     public Candidate skipped(int index) {
         return skipped[index];
     }
@@ -215,8 +215,8 @@ public final class DispatchAttempt {
     }
 
     /**
-     * Whether the message exceeds the Maximum Packet Size of every connected member that was tried.
-     * Offline members do not count: one that could queue the message would have been chosen.
+     * Whether the message exceeds the Maximum Packet Size of every connected worker that was tried.
+     * Offline workers do not count: one that could queue the message would have been chosen.
      */
     public boolean isTooLargeForAll() {
         boolean tooLarge = false;
@@ -237,26 +237,26 @@ public final class DispatchAttempt {
         for (int i = 0; i < count; i++) {
             list.add(new DispatchResult.Skipped(skipped[i], reasons[i]));
         }
-        Candidate member = chosen;
-        if (member != null) {
-            return new DispatchResult.Chosen(member, List.copyOf(list));
+        Candidate worker = chosen;
+        if (worker != null) {
+            return new DispatchResult.Chosen(worker, List.copyOf(list));
         }
         Candidate owner = awaited;
         if (owner != null) {
-            // The awaited member was tried last, and does not count as skipped.
+            // The awaited worker was tried last, and does not count as skipped.
             return new DispatchResult.AwaitsOwner(owner, List.copyOf(list.subList(0, count - 1)));
         }
         return keyFiltered
                 ? new DispatchResult.KeyFiltered()
-                : new DispatchResult.NoMember(List.copyOf(list));
+                : new DispatchResult.NoWorker(List.copyOf(list));
     }
 
-    boolean skip(Candidate member, SkipReason reason) {
+    boolean skip(Candidate worker, SkipReason reason) {
         if (count == skipped.length) {
             skipped = Arrays.copyOf(skipped, 2 * count);
             reasons = Arrays.copyOf(reasons, 2 * count);
         }
-        skipped[count] = member;
+        skipped[count] = worker;
         reasons[count++] = reason;
         return false;
     }

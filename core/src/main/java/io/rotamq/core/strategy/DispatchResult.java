@@ -4,19 +4,19 @@ import java.util.List;
 
 /** A strategy's decision about one message, with the reasons that explain it. */
 public sealed interface DispatchResult {
-    /** The members that could not take the message, in the order in which they were tried. */
+    /** The workers that could not take the message, in the order in which they were tried. */
     List<Skipped> skipped();
 
-    record Skipped(Candidate member, SkipReason reason) {}
+    record Skipped(Candidate worker, SkipReason reason) {}
 
-    record Chosen(Candidate member, List<Skipped> skipped) implements DispatchResult {}
+    record Chosen(Candidate worker, List<Skipped> skipped) implements DispatchResult {}
 
     /**
-     * The message waits for a member that is connected but full, to preserve affinity and order.
+     * The message waits for a worker that is connected but full, to preserve affinity and order.
      */
     record AwaitsOwner(Candidate owner, List<Skipped> skipped) implements DispatchResult {}
 
-    /** No member accepts the message's routing key, so it is dropped. */
+    /** No worker accepts the message's routing key, so it is dropped. */
     record KeyFiltered() implements DispatchResult {
         @Override
         public List<Skipped> skipped() {
@@ -24,6 +24,6 @@ public sealed interface DispatchResult {
         }
     }
 
-    /** No member can take the message now. */
-    record NoMember(List<Skipped> skipped) implements DispatchResult {}
+    /** No worker can take the message now. */
+    record NoWorker(List<Skipped> skipped) implements DispatchResult {}
 }

@@ -7,18 +7,18 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member is active: the one that has been online longest, until it disconnects. A member that
- * reconnects does not take the work back, since that would break the order. While the active member
+ * One worker is active: the one that has been online longest, until it disconnects. A worker that
+ * reconnects does not take the work back, since that would break the order. While the active worker
  * is full, messages wait for it.
  *
- * <p>In a cluster, seniority is the registry revision at which a member came online, on which all
- * nodes agree. So two members that join an {@code exclusive} group on different nodes at the same
+ * <p>In a cluster, seniority is the registry revision at which a worker came online, on which all
+ * nodes agree. So two workers that join an {@code exclusive} group on different nodes at the same
  * moment do not both get messages.
  *
- * <p>{@code exclusive} is this strategy with a limit of one member.
+ * <p>{@code exclusive} is this strategy with a limit of one worker.
  */
 final class Failover implements Strategy {
-    /** The join position of the active member; 0 if there is none. Written by all shards. */
+    /** The join position of the active worker; 0 if there is none. Written by all shards. */
     private final AtomicLong active = new AtomicLong();
 
     @Override
@@ -28,32 +28,32 @@ final class Failover implements Strategy {
         }
         long position = active.get();
         int index = Math.max(0, roster.find(position, 0));
-        Candidate member = roster.inRotation(index);
-        Answer answer = attempt.tryOwner(member);
+        Candidate worker = roster.inRotation(index);
+        Answer answer = attempt.tryOwner(worker);
         if (answer == Answer.UNAVAILABLE) {
             return next(roster, index, attempt);
         }
-        return answer == Answer.ACCEPTED ? member : null;
+        return answer == Answer.ACCEPTED ? worker : null;
     }
 
     /**
-     * The most senior other member that can take the message. It becomes active only if the active
-     * member is gone, not if the message was merely too large for that one.
+     * The most senior other worker that can take the message. It becomes active only if the active
+     * worker is gone, not if the message was merely too large for that one.
      */
     private @Nullable Candidate next(Roster roster, int tried, DispatchAttempt attempt) {
         boolean lost = attempt.isGone(roster.inRotation(tried));
         long position = roster.inRotation(tried).position();
         for (int index : bySeniority(roster)) {
-            Candidate member = roster.inRotation(index);
+            Candidate worker = roster.inRotation(index);
             if (index == tried) {
                 continue;
             }
-            Answer answer = attempt.tryOwner(member);
+            Answer answer = attempt.tryOwner(worker);
             if (answer == Answer.ACCEPTED && lost && !attempt.isDryRun()) {
-                active.compareAndSet(position, member.position());
+                active.compareAndSet(position, worker.position());
             }
             if (answer != Answer.UNAVAILABLE) {
-                return answer == Answer.ACCEPTED ? member : null;
+                return answer == Answer.ACCEPTED ? worker : null;
             }
         }
         return null;
@@ -78,7 +78,7 @@ final class Failover implements Strategy {
                 : a.recipient().clientId().compareTo(b.recipient().clientId());
     }
 
-    /** Whether other nodes have members, and so must agree on the active one. */
+    /** Whether other nodes have workers, and so must agree on the active one. */
     private static boolean spansNodes(Roster roster) {
         return roster.localRotationSize() < roster.rotationSize();
     }

@@ -10,7 +10,7 @@ public final class ForwardToNode implements Strategy {
     private final Candidate target;
 
     /**
-     * @param target the member that stands for the other node
+     * @param target the worker that stands for the other node
      */
     public ForwardToNode(Candidate target) {
         this.target = target;
@@ -23,7 +23,7 @@ public final class ForwardToNode implements Strategy {
 
     @Override
     public void rosterChanges(Roster from, Roster to) {
-        // The other node chooses among the members.
+        // The other node chooses among the workers.
     }
 
     @Override

@@ -10,10 +10,10 @@ import io.rotamq.core.choice.JoinTerms;
  * @param noLocal whether any of the subscriptions excludes the client's own messages
  * @param identifiers the Subscription Identifiers, repeats preserved; empty for none
  * @param generations of the subscriptions, in the order of their filters
- * @param explicitSettlement whether a member of a durable group has asked to settle its jobs by
+ * @param explicitSettlement whether a worker of a durable group has asked to settle its jobs by
  *     publishing
  * @param jobDetails whether it has asked for the id, time and publisher of its jobs
- * @param terms of a group's member
+ * @param terms of a group's worker
  */
 public record Grant(
         int qos,

@@ -3,7 +3,7 @@ package io.rotamq.core.strategy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the member by {@link Rendezvous} hashing of the publisher's client identifier. Each
+ * Chooses the worker by {@link Rendezvous} hashing of the publisher's client identifier. Each
  * publisher caches its own result, so the number of publishers does not affect the cost.
  */
 final class HashClientId extends PerPublisherStrategy {

@@ -2,15 +2,15 @@ package io.rotamq.core.strategy;
 
 /**
  * Caches the owner of a hash in a roster, so that a known hash costs one look-up instead of a pass
- * over all members. Each shard has one for all its groups, and newer entries evict older ones. It
- * holds only numbers, so it keeps no member alive, and needs no invalidation because every roster
+ * over all workers. Each shard has one for all its groups, and newer entries evict older ones. It
+ * holds only numbers, so it keeps no worker alive, and needs no invalidation because every roster
  * has its own stamp.
  */
 final class HashOwnerCache {
     /** The hash is not in the cache. */
     static final int UNKNOWN = -1;
 
-    /** No member is eligible. */
+    /** No worker is eligible. */
     static final int NO_OWNER = -2;
 
     private static final int SET_BITS = 13;

@@ -2,7 +2,7 @@ package io.rotamq.core.strategy;
 
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the member by {@link Rendezvous} hashing of the topic. */
+/** Chooses the worker by {@link Rendezvous} hashing of the topic. */
 final class HashTopic implements Strategy {
     @Override
     public @Nullable Candidate choose(Roster roster, Message message, DispatchAttempt attempt) {

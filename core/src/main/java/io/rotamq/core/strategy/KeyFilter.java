@@ -3,11 +3,11 @@ package io.rotamq.core.strategy;
 import java.util.List;
 
 /**
- * The routing keys that a member of a {@code key_shared} group accepts: those that match one of its
+ * The routing keys that a worker of a {@code key_shared} group accepts: those that match one of its
  * globs, in which {@code *} matches any number of characters and {@code ?} exactly one. Immutable.
  */
 public final class KeyFilter {
-    /** For a member that sets no key filter. */
+    /** For a worker that sets no key filter. */
     public static final KeyFilter ALL_KEYS = new KeyFilter(List.of());
 
     private final List<String> globs;

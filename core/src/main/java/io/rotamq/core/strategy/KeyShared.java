@@ -4,9 +4,9 @@ import io.rotamq.core.port.RoutingKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns each routing key to one of the members that accept it, by {@link Rendezvous} hashing. All
+ * Assigns each routing key to one of the workers that accept it, by {@link Rendezvous} hashing. All
  * messages of such a group pass through one owner shard, on one node of a cluster. Its key locks
- * ensure that a key has at most one unacknowledged message, and changes member only when it has
+ * ensure that a key has at most one unacknowledged message, and changes worker only when it has
  * none.
  */
 final class KeyShared implements Strategy {
@@ -19,24 +19,24 @@ final class KeyShared implements Strategy {
     @Override
     public @Nullable Candidate choose(Roster roster, Message message, DispatchAttempt attempt) {
         MessageKey key = keys.of(message);
-        Candidate member = Rendezvous.choose(roster, key.hash(), key, attempt);
-        if (member == null && attempt.skippedCount() == 0) {
+        Candidate worker = Rendezvous.choose(roster, key.hash(), key, attempt);
+        if (worker == null && attempt.skippedCount() == 0) {
             explainNoOwner(roster, key, attempt);
         }
-        return member;
+        return worker;
     }
 
     /**
-     * Records why no member is eligible: none accepts the key, or those that do subscribed at QoS
+     * Records why no worker is eligible: none accepts the key, or those that do subscribed at QoS
      * 0.
      */
     private static void explainNoOwner(Roster roster, MessageKey key, DispatchAttempt attempt) {
         boolean wanted = roster.rotationSize() == 0;
         for (int i = 0; i < roster.rotationSize(); i++) {
-            Candidate member = roster.inRotation(i);
-            if (key.isAcceptedBy(member)) {
+            Candidate worker = roster.inRotation(i);
+            if (key.isAcceptedBy(worker)) {
                 wanted = true;
-                attempt.skip(member, SkipReason.QOS_TOO_LOW);
+                attempt.skip(worker, SkipReason.QOS_TOO_LOW);
             }
         }
         if (!wanted) {

@@ -4,19 +4,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the member with the most free credit; ties go round robin.
+ * Chooses the worker with the most free credit; ties go round robin.
  *
- * <p>It does not compare all members for each message. The next in the rotation is chosen if it has
+ * <p>It does not compare all workers for each message. The next in the rotation is chosen if it has
  * as much credit as the winner of the latest comparison. Otherwise the next few are compared with
- * the best member that was seen earlier but not chosen. With up to {@link #SAMPLE_SIZE} members the
+ * the best worker that was seen earlier but not chosen. With up to {@link #SAMPLE_SIZE} workers the
  * choice is exact, apart from acknowledgements within the current round. In a larger group a
- * lagging member is not chosen, and one that has become free is found within one round.
+ * lagging worker is not chosen, and one that has become free is found within one round.
  *
  * <p>Its state is one word, which all shards read and write without synchronisation: a stale value
  * gives a worse choice, never an invalid one.
  */
 final class LeastInflight implements Strategy {
-    /** The number of members compared at once. */
+    /** The number of workers compared at once. */
     static final int SAMPLE_SIZE = 8;
 
     private static final int INDEX_BITS = 24;
@@ -27,7 +27,7 @@ final class LeastInflight implements Strategy {
 
     /**
      * Packs three fields, from the lowest bits up: the next rotation index, the index of the best
-     * known member, and the credit that others are compared with.
+     * known worker, and the credit that others are compared with.
      */
     private final AtomicLong state = new AtomicLong(word(MAXIMUM_CREDIT, 0, 0));
 
@@ -46,12 +46,12 @@ final class LeastInflight implements Strategy {
         } else {
             index = mostCredit(roster, index, credit, (int) (word >>> INDEX_BITS) & INDEX_MASK);
         }
-        Candidate member = roster.inRotation(index);
-        return attempt.tryMember(member) ? member : tryOthers(roster, index, attempt);
+        Candidate worker = roster.inRotation(index);
+        return attempt.tryWorker(worker) ? worker : tryOthers(roster, index, attempt);
     }
 
     /**
-     * The member with the most credit among the next few from {@code start} and the remembered one.
+     * The worker with the most credit among the next few from {@code start} and the remembered one.
      */
     private int mostCredit(Roster roster, int start, int creditAtStart, int remembered) {
         int size = roster.rotationSize();
@@ -94,14 +94,14 @@ final class LeastInflight implements Strategy {
         return Math.min(roster.inRotation(index).credit(), MAXIMUM_CREDIT);
     }
 
-    /** Tries all other members in rotation order. */
+    /** Tries all other workers in rotation order. */
     private static @Nullable Candidate tryOthers(
             Roster roster, int tried, DispatchAttempt attempt) {
         int size = roster.rotationSize();
         for (int i = 1; i < size; i++) {
-            Candidate member = roster.inRotation((tried + i) % size);
-            if (attempt.tryMember(member)) {
-                return member;
+            Candidate worker = roster.inRotation((tried + i) % size);
+            if (attempt.tryWorker(worker)) {
+                return worker;
             }
         }
         return null;

@@ -12,7 +12,7 @@ import io.rotamq.core.port.RoutingKey;
 record MessageKey(RoutingKey rule, String text, long hash, boolean isTooLong)
         implements Rendezvous.Eligibility {
     /**
-     * A longer key keeps its order and its member, but only its digest is stored, since every
+     * A longer key keeps its order and its worker, but only its digest is stored, since every
      * queued message holds a copy. Nor is it matched against globs, which takes time proportional
      * to both lengths.
      */
@@ -24,14 +24,14 @@ record MessageKey(RoutingKey rule, String text, long hash, boolean isTooLong)
                 : new MessageKey(rule, "…" + Long.toHexString(hash), hash, true);
     }
 
-    /** Only a member that acknowledges can preserve order. */
+    /** Only a worker that acknowledges can preserve order. */
     @Override
-    public boolean isEligible(Candidate member) {
-        return member.grant().qos() > 0 && isAcceptedBy(member);
+    public boolean isEligible(Candidate worker) {
+        return worker.grant().qos() > 0 && isAcceptedBy(worker);
     }
 
-    boolean isAcceptedBy(Candidate member) {
-        return isAcceptedBy(member.keys());
+    boolean isAcceptedBy(Candidate worker) {
+        return isAcceptedBy(worker.keys());
     }
 
     boolean isAcceptedBy(KeyFilter wanted) {

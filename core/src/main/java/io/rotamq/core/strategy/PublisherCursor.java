@@ -3,10 +3,10 @@ package io.rotamq.core.strategy;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One publisher's position in a group: its assigned member, or the member that got its last
+ * One publisher's position in a group: its assigned worker, or the worker that got its last
  * message. It is one atomic word, because the group's owner shard also moves it when it dispatches
- * from the backlog. A strategy stores either the member's join position, which stays meaningful
- * after the member has left, or a rotation index together with the stamp of its roster.
+ * from the backlog. A strategy stores either the worker's join position, which stays meaningful
+ * after the worker has left, or a rotation index together with the stamp of its roster.
  */
 final class PublisherCursor {
     private static final int INDEX_BITS = 24;
@@ -16,7 +16,7 @@ final class PublisherCursor {
     private final AtomicLong word = new AtomicLong();
 
     /**
-     * The member's last rotation index, where the search starts. Only a hint, so races are
+     * The worker's last rotation index, where the search starts. Only a hint, so races are
      * harmless.
      */
     private int hint;
@@ -34,7 +34,7 @@ final class PublisherCursor {
         return word.get();
     }
 
-    /** The rotation index of the member in a raw value, encoded as by {@link Roster#find}. */
+    /** The rotation index of the worker in a raw value, encoded as by {@link Roster#find}. */
     int rotationIndex(long word, Roster roster) {
         return roster.find(word, hint);
     }
@@ -51,10 +51,10 @@ final class PublisherCursor {
     }
 
     /**
-     * Moves to the member, unless another shard has moved the cursor since {@code from} was read.
+     * Moves to the worker, unless another shard has moved the cursor since {@code from} was read.
      */
-    void move(long from, Candidate member, int index) {
-        if (word.compareAndSet(from, member.position())) {
+    void move(long from, Candidate worker, int index) {
+        if (word.compareAndSet(from, worker.position())) {
             hint = index;
         }
     }

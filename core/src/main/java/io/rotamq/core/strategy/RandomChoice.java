@@ -3,8 +3,8 @@ package io.rotamq.core.strategy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses a member uniformly at random; a skipped member's share is spread evenly over the others.
- * With the {@code local} strategy, members on other nodes are tried only if no local one can take
+ * Chooses a worker uniformly at random; a skipped worker's share is spread evenly over the others.
+ * With the {@code local} strategy, workers on other nodes are tried only if no local one can take
  * the message.
  */
 final class RandomChoice implements Strategy {
@@ -18,8 +18,8 @@ final class RandomChoice implements Strategy {
     public @Nullable Candidate choose(Roster roster, Message message, DispatchAttempt attempt) {
         int total = roster.rotationSize();
         int locals = localFirst ? roster.localRotationSize() : total;
-        Candidate member = among(roster, 0, locals, attempt);
-        return member == null && locals < total ? among(roster, locals, total, attempt) : member;
+        Candidate worker = among(roster, 0, locals, attempt);
+        return worker == null && locals < total ? among(roster, locals, total, attempt) : worker;
     }
 
     private static @Nullable Candidate among(
@@ -29,16 +29,16 @@ final class RandomChoice implements Strategy {
             return null;
         }
         int first = attempt.random().nextInt(size);
-        Candidate member = roster.inRotation(from + first);
-        if (attempt.tryMember(member)) {
-            return member;
+        Candidate worker = roster.inRotation(from + first);
+        if (attempt.tryWorker(worker)) {
+            return worker;
         }
         return size == 1 ? null : others(roster, from, size, first, attempt);
     }
 
     /**
      * Visits the others with a random coprime step, so that no neighbour inherits a skipped
-     * member's share.
+     * worker's share.
      */
     private static @Nullable Candidate others(
             Roster roster, int from, int size, int first, DispatchAttempt attempt) {
@@ -46,9 +46,9 @@ final class RandomChoice implements Strategy {
         int index = first;
         for (int i = 1; i < size; i++) {
             index = (index + step) % size;
-            Candidate member = roster.inRotation(from + index);
-            if (attempt.tryMember(member)) {
-                return member;
+            Candidate worker = roster.inRotation(from + index);
+            if (attempt.tryWorker(worker)) {
+                return worker;
             }
         }
         return null;

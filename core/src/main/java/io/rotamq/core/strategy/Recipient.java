@@ -3,7 +3,7 @@ package io.rotamq.core.strategy;
 import io.rotamq.core.flow.Window;
 import org.jspecify.annotations.Nullable;
 
-/** The session behind a member, as its group sees it. Read by any shard. */
+/** The session behind a worker, as its group sees it. Read by any shard. */
 public interface Recipient {
     String clientId();
 

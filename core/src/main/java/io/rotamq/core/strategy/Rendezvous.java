@@ -9,13 +9,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rendezvous (highest random weight) hashing. Each member's weight for a hash depends only on that
- * hash and its client identifier, and the heaviest member owns the hash. So all nodes that know the
- * members agree, a new member takes only the hashes that it owns, and only a leaving member's
+ * Rendezvous (highest random weight) hashing. Each worker's weight for a hash depends only on that
+ * hash and its client identifier, and the heaviest worker owns the hash. So all nodes that know the
+ * workers agree, a new worker takes only the hashes that it owns, and only a leaving worker's
  * hashes are reassigned.
  *
  * <p>A message waits for an owner that is connected but full. If the owner is unavailable, the
- * other members are tried in order of weight.
+ * other workers are tried in order of weight.
  *
  * <p>A table of slots would be coarse or large, and a hash ring moves more keys than it must.
  */
@@ -24,60 +24,60 @@ public final class Rendezvous {
 
     private Rendezvous() {}
 
-    /** Selects the members that may own a hash. */
+    /** Selects the workers that may own a hash. */
     interface Eligibility {
-        Eligibility ALL = member -> true;
+        Eligibility ALL = worker -> true;
 
-        boolean isEligible(Candidate member);
+        boolean isEligible(Candidate worker);
     }
 
     /**
-     * Which member owns each message, at one moment. Unlike a roster's, its answers stay the same
-     * when a member subscribes again. Immutable.
+     * Which worker owns each message, at one moment. Unlike a roster's, its answers stay the same
+     * when a worker subscribes again. Immutable.
      */
     public static final class Owners {
-        private record Eligible(Candidate member, KeyFilter keys) {}
+        private record Eligible(Candidate worker, KeyFilter keys) {}
 
         private final List<Eligible> eligible = new ArrayList<>();
         private final ToLongFunction<Message> hashOf;
         private final @Nullable RoutingKeys keys;
 
         /**
-         * @param keys null if every member is eligible for every message
+         * @param keys null if every worker is eligible for every message
          */
         Owners(Roster roster, ToLongFunction<Message> hashOf, @Nullable RoutingKeys keys) {
             this.hashOf = hashOf;
             this.keys = keys;
             for (int i = 0; i < roster.rotationSize(); i++) {
-                Candidate member = roster.inRotation(i);
-                if (keys == null || member.grant().qos() > 0) {
-                    eligible.add(new Eligible(member, member.keys()));
+                Candidate worker = roster.inRotation(i);
+                if (keys == null || worker.grant().qos() > 0) {
+                    eligible.add(new Eligible(worker, worker.keys()));
                 }
             }
         }
 
-        /** Null if no member is eligible. */
+        /** Null if no worker is eligible. */
         public @Nullable Candidate of(Message message) {
             long hash = hashOf.applyAsLong(message);
             Candidate heaviest = null;
             long most = Long.MIN_VALUE;
             for (Eligible each : eligible) {
-                long weight = weight(hash, each.member.hash());
+                long weight = weight(hash, each.worker.hash());
                 if (weight > most && (keys == null || keys.of(message).isAcceptedBy(each.keys))) {
-                    heaviest = each.member;
+                    heaviest = each.worker;
                     most = weight;
                 }
             }
             return heaviest;
         }
 
-        /** Whether both have the same members, with the same key filters. */
-        public boolean hasSameMembers(Owners other) {
+        /** Whether both have the same workers, with the same key filters. */
+        public boolean hasSameWorkers(Owners other) {
             return eligible.equals(other.eligible);
         }
     }
 
-    /** The hash's owner, or its fallback, if that member takes the message; else null. */
+    /** The hash's owner, or its fallback, if that worker takes the message; else null. */
     static @Nullable Candidate choose(
             Roster roster, long hash, Eligibility eligible, DispatchAttempt attempt) {
         int index = owner(roster, hash, eligible, attempt);
@@ -110,13 +110,13 @@ public final class Rendezvous {
         return index;
     }
 
-    /** The owner's rotation index; negative if no member is eligible. */
+    /** The owner's rotation index; negative if no worker is eligible. */
     static int heaviest(Roster roster, long hash, Eligibility eligible) {
-        long[] members = roster.hashes();
+        long[] workers = roster.hashes();
         int heaviest = HashOwnerCache.NO_OWNER;
         long most = Long.MIN_VALUE;
-        for (int i = 0; i < members.length; i++) {
-            long weight = weight(hash, members[i]);
+        for (int i = 0; i < workers.length; i++) {
+            long weight = weight(hash, workers[i]);
             if (weight > most && eligible.isEligible(roster.inRotation(i))) {
                 heaviest = i;
                 most = weight;
@@ -125,17 +125,17 @@ public final class Rendezvous {
         return heaviest;
     }
 
-    /** Tries the other members in order of weight. This is rare, so it can afford a sort. */
+    /** Tries the other workers in order of weight. This is rare, so it can afford a sort. */
     private static @Nullable Candidate tryFallbacks(
             Roster roster, long hash, Eligibility eligible, int owner, DispatchAttempt attempt) {
         for (int index : heaviestFirst(roster, hash)) {
-            Candidate member = roster.inRotation(index);
-            if (index == owner || !eligible.isEligible(member)) {
+            Candidate worker = roster.inRotation(index);
+            if (index == owner || !eligible.isEligible(worker)) {
                 continue;
             }
-            Answer answer = attempt.tryOwner(member);
+            Answer answer = attempt.tryOwner(worker);
             if (answer != Answer.UNAVAILABLE) {
-                return answer == Answer.ACCEPTED ? member : null;
+                return answer == Answer.ACCEPTED ? worker : null;
             }
         }
         return null;
@@ -146,17 +146,17 @@ public final class Rendezvous {
      * weights, so nodes agree even though their rotations are ordered differently.
      */
     static int[] heaviestFirst(Roster roster, long hash) {
-        long[] members = roster.hashes();
-        return IntStream.range(0, members.length)
+        long[] workers = roster.hashes();
+        return IntStream.range(0, workers.length)
                 .boxed()
-                .sorted((a, b) -> Long.compare(weight(hash, members[b]), weight(hash, members[a])))
+                .sorted((a, b) -> Long.compare(weight(hash, workers[b]), weight(hash, workers[a])))
                 .mapToInt(Integer::intValue)
                 .toArray();
     }
 
-    /** The member with the greatest weight owns the hash. */
-    public static long weight(long hash, long member) {
-        return mix(hash ^ member);
+    /** The worker with the greatest weight owns the hash. */
+    public static long weight(long hash, long worker) {
+        return mix(hash ^ worker);
     }
 
     /** A topic's 32-bit hash code, spread over 64 bits. */

@@ -3,8 +3,8 @@ package io.rotamq.core.strategy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Round robin with one cursor per publisher, which starts at a random member. The cursor moves past
- * the member that took the last message, and is discarded with the publisher's connection.
+ * Round robin with one cursor per publisher, which starts at a random worker. The cursor moves past
+ * the worker that took the last message, and is discarded with the publisher's connection.
  */
 final class RoundRobin extends PerPublisherStrategy {
     @Override
@@ -18,12 +18,12 @@ final class RoundRobin extends PerPublisherStrategy {
         int start = before == 0 ? attempt.random().nextInt(size) : after(cursor, before, roster);
         for (int i = 0; i < size; i++) {
             int index = start + i < size ? start + i : start + i - size;
-            Candidate member = roster.inRotation(index);
-            if (attempt.tryMember(member)) {
+            Candidate worker = roster.inRotation(index);
+            if (attempt.tryWorker(worker)) {
                 if (!attempt.isDryRun()) {
-                    cursor.move(before, member, index);
+                    cursor.move(before, worker, index);
                 }
-                return member;
+                return worker;
             }
         }
         return null;

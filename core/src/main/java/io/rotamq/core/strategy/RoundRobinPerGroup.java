@@ -4,15 +4,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Round robin with one cursor per group on each node, whoever publishes. Members that cannot take a
- * message are skipped, and the cursor moves past the member that took it, so that none gets a
+ * Round robin with one cursor per group on each node, whoever publishes. Workers that cannot take a
+ * message are skipped, and the cursor moves past the worker that took it, so that none gets a
  * double share.
  *
  * <p>The cursor is a rotation index that all shards move by compare-and-set, so two shards that
- * choose at once start at different members.
+ * choose at once start at different workers.
  */
 final class RoundRobinPerGroup implements Strategy {
-    /** The cursor before the first choice, which starts at whichever member is first by then. */
+    /** The cursor before the first choice, which starts at whichever worker is first by then. */
     private static final int UNUSED = -1;
 
     private final AtomicInteger cursor = new AtomicInteger(UNUSED);
@@ -26,12 +26,12 @@ final class RoundRobinPerGroup implements Strategy {
         int start = take(size);
         for (int i = 0; i < size; i++) {
             int index = (start + i) % size;
-            Candidate member = roster.inRotation(index);
-            if (attempt.tryMember(member)) {
+            Candidate worker = roster.inRotation(index);
+            if (attempt.tryWorker(worker)) {
                 if (i > 0) {
                     cursor.compareAndSet(next(start, size), next(index, size));
                 }
-                return member;
+                return worker;
             }
         }
         cursor.compareAndSet(next(start, size), start);
@@ -49,7 +49,7 @@ final class RoundRobinPerGroup implements Strategy {
         return Math.max(0, cursor.get());
     }
 
-    /** Keeps the cursor on the same member or, if that has left, on its successor. */
+    /** Keeps the cursor on the same worker or, if that has left, on its successor. */
     @Override
     public void rosterChanges(Roster from, Roster to) {
         int size = from.rotationSize();

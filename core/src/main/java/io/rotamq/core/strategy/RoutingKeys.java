@@ -151,8 +151,8 @@ public final class RoutingKeys {
                         | Byte.toUnsignedInt(properties[at + 1]));
     }
 
-    /** Whether the member's key filters accept the message. */
-    public boolean isAcceptedBy(Candidate member, Message message) {
-        return of(message).isAcceptedBy(member);
+    /** Whether the worker's key filters accept the message. */
+    public boolean isAcceptedBy(Candidate worker, Message message) {
+        return of(message).isAcceptedBy(worker);
     }
 }

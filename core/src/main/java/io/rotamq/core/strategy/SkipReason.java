@@ -2,7 +2,7 @@ package io.rotamq.core.strategy;
 
 import io.rotamq.core.flow.Window;
 
-/** Why a member was skipped. The names appear in traces and explanations. */
+/** Why a worker was skipped. The names appear in traces and explanations. */
 public enum SkipReason {
     DISCONNECTED,
     WINDOW_FULL,

@@ -5,8 +5,8 @@ import io.rotamq.core.strategy.DispatchAttempt.Answer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Each publisher stays with its first member for as long as that is in the rotation, and its
- * messages wait while the member is full. A message that is too large for the member, or cannot be
+ * Each publisher stays with its first worker for as long as that is in the rotation, and its
+ * messages wait while the worker is full. A message that is too large for the worker, or cannot be
  * queued while it is offline, goes to another without changing the assignment.
  */
 final class Sticky extends PerPublisherStrategy {
@@ -27,12 +27,12 @@ final class Sticky extends PerPublisherStrategy {
         if (own < 0) {
             return pick(roster, message, attempt, cursor, before, -1);
         }
-        Candidate member = roster.inRotation(own);
-        Answer answer = attempt.tryOwner(member);
+        Candidate worker = roster.inRotation(own);
+        Answer answer = attempt.tryOwner(worker);
         if (answer == Answer.UNAVAILABLE) {
             return pick(roster, message, attempt, cursor, before, own);
         }
-        return answer == Answer.ACCEPTED ? member : null;
+        return answer == Answer.ACCEPTED ? worker : null;
     }
 
     /** Messages of one client keep their order, also those of its next connection. */
@@ -41,7 +41,7 @@ final class Sticky extends PerPublisherStrategy {
         return message.publisher().clientId();
     }
 
-    /** Tries all members except {@code tried}, in the order that the initial pick defines. */
+    /** Tries all workers except {@code tried}, in the order that the initial pick defines. */
     private @Nullable Candidate pick(
             Roster roster,
             Message message,
@@ -53,12 +53,12 @@ final class Sticky extends PerPublisherStrategy {
         Order order = order(roster, message, attempt);
         for (int i = 0; i < roster.rotationSize(); i++) {
             int index = order.indexAt(i);
-            Candidate member = roster.inRotation(index);
-            if (index != tried && attempt.tryMember(member)) {
+            Candidate worker = roster.inRotation(index);
+            if (index != tried && attempt.tryWorker(worker)) {
                 if (!stays && !attempt.isDryRun()) {
-                    cursor.move(before, member, index);
+                    cursor.move(before, worker, index);
                 }
-                return member;
+                return worker;
             }
         }
         return null;

@@ -4,14 +4,14 @@ import io.rotamq.core.port.GroupSettings.Choice;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a group picks the member for the next message; one instance per group, used by all shards.
+ * How a group picks the worker for the next message; one instance per group, used by all shards.
  */
 public interface Strategy {
     /**
-     * Tries members of the roster through {@code attempt}, each at most once, until one takes the
+     * Tries workers of the roster through {@code attempt}, each at most once, until one takes the
      * message.
      *
-     * @return the member that took it; null if none can now
+     * @return the worker that took it; null if none can now
      */
     @Nullable Candidate choose(Roster roster, Message message, DispatchAttempt attempt);
 
@@ -23,17 +23,17 @@ public interface Strategy {
         return Strategy.class;
     }
 
-    /** Whether a message may have to wait for one member though others could take it. */
+    /** Whether a message may have to wait for one worker though others could take it. */
     default boolean hasAffinity() {
         return false;
     }
 
-    /** Which member owns each queue under that roster; null unless a hash decides it. */
+    /** Which worker owns each queue under that roster; null unless a hash decides it. */
     default Rendezvous.@Nullable Owners owners(Roster roster) {
         return null;
     }
 
-    /** The next or active member; null if that depends on the message. Any thread. */
+    /** The next or active worker; null if that depends on the message. Any thread. */
     default @Nullable Candidate next(Roster roster) {
         return null;
     }

@@ -1,6 +1,6 @@
 /**
- * The strategies that choose a group's member for a message, and their inputs: the roster, the
- * members' credit windows, and the message with its publisher. Start at {@link
+ * The strategies that choose a group's worker for a message, and their inputs: the roster, the
+ * workers' credit windows, and the message with its publisher. Start at {@link
  * io.rotamq.core.strategy.Strategy}. Backlogs belong to {@code core.share}.
  */
 @NullMarked

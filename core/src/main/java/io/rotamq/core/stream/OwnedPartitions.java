@@ -10,10 +10,10 @@ import io.rotamq.core.stream.deadletter.DeadLetterQueues;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.delay.DelayedQueue;
-import io.rotamq.core.stream.dispatch.ConsumerGroup;
 import io.rotamq.core.stream.dispatch.DispatchPreview;
 import io.rotamq.core.stream.dispatch.DurableSubscription;
 import io.rotamq.core.stream.dispatch.PartitionJobs;
+import io.rotamq.core.stream.dispatch.WorkerPool;
 import io.rotamq.core.stream.gate.GapRequest;
 import io.rotamq.core.stream.gate.StreamGates;
 import io.rotamq.core.stream.gate.WaitingKey;
@@ -232,7 +232,7 @@ public final class OwnedPartitions {
             SubscriptionDefinition added,
             boolean isNew,
             @Nullable Cutover cutover,
-            Supplier<ConsumerGroup> group,
+            Supplier<WorkerPool> group,
             Callback<List<Long>> then) {
         Map<Partition, Long> ends = new HashMap<>();
         if (isNew) {

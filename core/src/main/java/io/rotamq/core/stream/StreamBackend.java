@@ -84,8 +84,8 @@ public interface StreamBackend {
         status(stream, then);
     }
 
-    /** The client identifiers of a subscription's consumers on other nodes; any thread. */
-    default List<String> remoteConsumers(SubscriptionDefinition subscription) {
+    /** The client identifiers of a subscription's workers on other nodes; any thread. */
+    default List<String> remoteWorkers(SubscriptionDefinition subscription) {
         return List.of();
     }
 

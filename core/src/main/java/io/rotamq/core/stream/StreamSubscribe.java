@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of one SUBSCRIBE packet that concerns durable subscriptions: admits consumers, and
+ * The part of one SUBSCRIBE packet that concerns durable subscriptions: admits workers, and
  * declares subscriptions from the user properties {@code subscription-type} and {@code start}. Used
  * on the client's shard, after authorization.
  *
@@ -88,7 +88,7 @@ public final class StreamSubscribe {
             return new Admission.Refused(
                     ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "settle must be explicit or puback");
         }
-        Admission admission = admitConsumer(group, qos);
+        Admission admission = admitWorker(group, qos);
         if (admission instanceof Admission.Durable) {
             return admitDatabase(group, admission);
         }
@@ -106,9 +106,8 @@ public final class StreamSubscribe {
         }
         try {
             Catalog catalog = streams.catalog();
-            if (!claim.applyTo(catalog, group, this::hasOtherConsumer).equals(catalog)) {
-                boolean busy =
-                        claim.find(catalog, group).filter(this::hasOtherConsumer).isPresent();
+            if (!claim.applyTo(catalog, group, this::hasOtherWorker).equals(catalog)) {
+                boolean busy = claim.find(catalog, group).filter(this::hasOtherWorker).isPresent();
                 declarations.store(group, current -> claim.applyTo(current, group, _ -> busy));
             }
             return granted;
@@ -165,7 +164,7 @@ public final class StreamSubscribe {
         return job != null && job.strip().equalsIgnoreCase("details");
     }
 
-    private Admission admitConsumer(SubscriptionFilter group, int qos) {
+    private Admission admitWorker(SubscriptionFilter group, int qos) {
         Optional<SubscriptionDefinition> changed = streams.catalog().reserving(group);
         if (changed.isPresent()) {
             return admitToChanged(group, changed.get(), qos);
@@ -197,7 +196,7 @@ public final class StreamSubscribe {
                     return new Admission.Durable(type == SubscriptionType.EXCLUSIVE);
                 }
                 // Again, since another client may have declared it first.
-                return admitConsumer(group, qos);
+                return admitWorker(group, qos);
             }
             if (asked != null && asked != existing.type()) {
                 throw StreamException.conflict(
@@ -209,7 +208,7 @@ public final class StreamSubscribe {
             checkQos(qos);
             checkVersion(existing);
             boolean exclusive = existing.type() == SubscriptionType.EXCLUSIVE;
-            return exclusive && hasOtherConsumer(existing)
+            return exclusive && hasOtherWorker(existing)
                     ? new Admission.Refused(
                             ReasonCode.QUOTA_EXCEEDED, "the group is exclusive and has its worker")
                     : new Admission.Durable(exclusive);
@@ -305,10 +304,10 @@ public final class StreamSubscribe {
         return null;
     }
 
-    private boolean hasOtherConsumer(SubscriptionDefinition subscription) {
-        return streams.backend().remoteConsumers(subscription).stream()
+    private boolean hasOtherWorker(SubscriptionDefinition subscription) {
+        return streams.backend().remoteWorkers(subscription).stream()
                         .anyMatch(other -> !other.equals(clientId))
-                || GroupBinding.connectedMembers(streams.host(), subscription.group()).stream()
-                        .anyMatch(member -> !member.recipient().clientId().equals(clientId));
+                || GroupBinding.connectedWorkers(streams.host(), subscription.group()).stream()
+                        .anyMatch(worker -> !worker.recipient().clientId().equals(clientId));
     }
 }

@@ -221,7 +221,7 @@ public final class Trace {
             case byte[] payload -> payload.length;
             case List<?> list -> list.stream().mapToLong(each -> 32 + size(each)).sum();
             case MatchedSubscription subscription -> size(subscription.filter());
-            case TraceEvent.PassedOver member -> member.client().length();
+            case TraceEvent.PassedOver worker -> worker.client().length();
             case null, default -> 0;
         };
     }

@@ -81,7 +81,7 @@ public record TraceEvent(long time, Step type, Map<Field, Object> fields) {
         REDISPATCH
     }
 
-    /** A member that could not take a message. */
+    /** A worker that could not take a message. */
     public record PassedOver(String client, String reason) {}
 
     /** How constants are written in events. */

@@ -3,8 +3,8 @@ package io.rotamq.core.workload;
 import java.util.function.LongUnaryOperator;
 
 /**
- * How long one member's jobs take. A job runs from its delivery, or from the end of the job before
- * it if the member completes them in order, so time spent prefetched does not count. The session's
+ * How long one worker's jobs take. A job runs from its delivery, or from the end of the job before
+ * it if the worker completes them in order, so time spent prefetched does not count. The session's
  * shard adds up plain numbers and publishes them once a second; any thread reads.
  */
 public final class JobTimes {
@@ -23,10 +23,10 @@ public final class JobTimes {
     private volatile long oldestMillis;
 
     /**
-     * A job has ended with the member's answer.
+     * A job has ended with the worker's answer.
      *
      * @param elapsed milliseconds since it was sent
-     * @param oldest whether the member had no earlier job left
+     * @param oldest whether the worker had no earlier job left
      */
     public void completed(long now, int elapsed, boolean oldest) {
         totalMillis += oldest ? running(now, elapsed) : Math.max(0, elapsed);
@@ -79,12 +79,12 @@ public final class JobTimes {
         return meanMillis;
     }
 
-    /** How long the member has worked on its oldest job. */
+    /** How long the worker has worked on its oldest job. */
     public long runningMillis() {
         return runningMillis;
     }
 
-    /** The member's {@link Silence} about its oldest job. */
+    /** The worker's {@link Silence} about its oldest job. */
     public long silentMillis() {
         return silentMillis;
     }

@@ -76,7 +76,7 @@ public final class PendingCounts {
         return oldestMillis;
     }
 
-    /** How many queues then waited for nothing but a member. */
+    /** How many queues then waited for nothing but a worker. */
     public int readyQueues() {
         return readyQueues;
     }

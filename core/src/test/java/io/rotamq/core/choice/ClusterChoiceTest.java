@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Consumers choose a plain group's type on three nodes. */
+/** Workers choose a plain group's type on three nodes. */
 class ClusterChoiceTest {
     private static final String GROUP = "$share/g/jobs";
     private static final TopicFilter JOBS = Objects.requireNonNull(TopicFilter.parse("jobs"));
@@ -54,7 +54,7 @@ class ClusterChoiceTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void oneWhoAsksForNothingDoesNotEndUpBesideAnExclusiveConsumer(int seed) {
+    void oneWhoAsksForNothingDoesNotEndUpBesideAnExclusiveWorker(int seed) {
         assertThat(race(seed, "exclusive", "").stream().map(ClusterChoiceTest::answer))
                 .containsOnlyOnce(GRANTED);
     }
@@ -69,7 +69,7 @@ class ClusterChoiceTest {
         assertThat(NODES).allSatisfy(node -> assertThat(choice(node)).isEqualTo(choice("a")));
         for (int i = 0; i < types.length; i++) {
             boolean met = types[i].isEmpty() || types[i].equalsIgnoreCase(inForce.name());
-            // A request may also be refused for the silent member, if it meets that one first.
+            // A request may also be refused for the silent worker, if it meets that one first.
             List<String> allowed =
                     List.of(met ? GRANTED : CONFLICT, types[i].isEmpty() ? GRANTED : CONFLICT);
             assertThat(answer(rivals.get(i))).as(types[i]).isIn(allowed);
@@ -123,7 +123,7 @@ class ClusterChoiceTest {
     }
 
     @Test
-    void theChoiceHoldsWhileTheOnlyMembersNodeIsDown() {
+    void theChoiceHoldsWhileTheOnlyWorkersNodeIsDown() {
         client("a", "chooser").ask(GROUP, "subscription-key", "topic");
         world.settle();
         world.kill("a");

@@ -58,7 +58,7 @@ public final class Frames {
         return frame instanceof Frame.KeyLockQuery query ? query.group() : describe(frame);
     }
 
-    /** A message with a payload of so many bytes for a member of a group. */
+    /** A message with a payload of so many bytes for a worker of a group. */
     public static Frame directed(long id, int payload) {
         Publish publish =
                 new Publish(

@@ -3,8 +3,8 @@ package io.rotamq.core.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.choice.ChoiceRequest;
+import io.rotamq.core.choice.ChosenType;
 import io.rotamq.core.choice.ClientChoice;
-import io.rotamq.core.choice.ConsumerType;
 import io.rotamq.core.choice.JoinTerms;
 import io.rotamq.core.connection.GroupAdmission.Accepted;
 import io.rotamq.core.connection.GroupAdmission.Decision;
@@ -15,7 +15,7 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.SharingSettings;
 import io.rotamq.core.route.Routes;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.FakeRecipient;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The registry's thread confirms an earlier member while a shard decides about a later one. The
+ * The registry's thread confirms an earlier worker while a shard decides about a later one. The
  * simulator runs each task whole, so here the confirmation is put before each read of a session.
  */
 class GroupAdmissionTest {
@@ -42,8 +42,8 @@ class GroupAdmissionTest {
         "PLAIN, FAILOVER, EXCLUSIVE, IMPLEMENTATION_SPECIFIC_ERROR",
         "PLAIN, FAILOVER, FAILOVER, joins as earlier chose"
     })
-    void aLaterMemberYieldsWheneverTheEarlierOneIsConfirmed(
-            Kind kind, ConsumerType earlier, ConsumerType later, String expected) {
+    void aLaterWorkerYieldsWheneverTheEarlierOneIsConfirmed(
+            Kind kind, ChosenType earlier, ChosenType later, String expected) {
         Set<String> outcomes = new LinkedHashSet<>();
         Race race;
         int reads = 0;
@@ -77,15 +77,15 @@ class GroupAdmissionTest {
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
-    /** Two tentative members. */
+    /** Two tentative workers. */
     private static final class Race {
         private final Routes routes = new Routes(SharingSettings.DEFAULTS, 1, 1);
         private final JoinRequest request;
-        private final Member earlier;
-        private final Member later;
+        private final Worker earlier;
+        private final Worker later;
         private int readsUntilConfirmed;
 
-        Race(Kind kind, ConsumerType earlierType, ConsumerType laterType) {
+        Race(Kind kind, ChosenType earlierType, ChosenType laterType) {
             request =
                     new JoinRequest(
                             GROUP, "later", 1, new ChoiceRequest.Asked(laterType, null), kind);
@@ -99,7 +99,7 @@ class GroupAdmissionTest {
             return new GroupAdmission(routes, loop, null).settle(request, later);
         }
 
-        private Member join(String clientId, ConsumerType type, long revision) {
+        private Worker join(String clientId, ChosenType type, long revision) {
             ClientChoice choice =
                     request.kind() == Kind.PLAIN
                             ? new ClientChoice(type, null, revision, clientId)
@@ -107,9 +107,9 @@ class GroupAdmissionTest {
             Grant grant =
                     Grant.of(1, false, false, 0, revision)
                             .withEnrollment(new JoinTerms(choice, true));
-            Member member = routes.join(GROUP, session(clientId), grant, KeyFilter.ALL_KEYS);
-            member.joined(revision);
-            return member;
+            Worker worker = routes.join(GROUP, session(clientId), grant, KeyFilter.ALL_KEYS);
+            worker.joined(revision);
+            return worker;
         }
 
         private Recipient session(String clientId) {
@@ -127,7 +127,7 @@ class GroupAdmissionTest {
         private void confirmEarlier() {
             Grant grant = earlier.grant();
             Grant confirmed = grant.withEnrollment(grant.terms().confirmed());
-            earlier.group().members().resubscribe(earlier, confirmed, KeyFilter.ALL_KEYS);
+            earlier.group().workers().resubscribe(earlier, confirmed, KeyFilter.ALL_KEYS);
         }
     }
 }

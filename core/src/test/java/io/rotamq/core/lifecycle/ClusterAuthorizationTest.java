@@ -7,7 +7,7 @@ import io.rotamq.core.ClusterWorld;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.mqtt.Will;
@@ -57,7 +57,7 @@ class ClusterAuthorizationTest {
         }
     }
 
-    private void start(long seed, OfflineMembers offline) {
+    private void start(long seed, OfflineWorkers offline) {
         GroupSettings groups =
                 new GroupSettings(
                         "test",
@@ -88,7 +88,7 @@ class ClusterAuthorizationTest {
     @MethodSource("seeds")
     void nothingLeaksAndNoJobIsLostWhileUsersRulesAndNodesChange(int seed) {
         Random random = new Random(seed);
-        start(seed, seed % 2 == 0 ? OfflineMembers.KEEP : OfflineMembers.SKIP);
+        start(seed, seed % 2 == 0 ? OfflineWorkers.KEEP : OfflineWorkers.SKIP);
         ClusterClient admin = connect("n3", "admin", "admin", null).subscribe(GROUP, 1);
         // It never acknowledges, so every job has to reach the admin in the end.
         ClusterClient worker = connect("n1", "w", "north", null).stuck();
@@ -140,7 +140,7 @@ class ClusterAuthorizationTest {
     @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
     void theNodeThatInheritsAWillAuthorisesIt(boolean killed, boolean stillAllowed) {
-        start(1, OfflineMembers.SKIP);
+        start(1, OfflineWorkers.SKIP);
         ClusterClient witness = connect("n3", "admin", "admin", null).subscribe("will", 1);
         connect(
                 "n1",
@@ -162,7 +162,7 @@ class ClusterAuthorizationTest {
 
     @Test
     void aSubscriptionReplacedJustAfterAMigrationHoldsFromItsSuback() {
-        start(1, OfflineMembers.SKIP);
+        start(1, OfflineWorkers.SKIP);
         connect("n1", "w", "north", null).subscribe("t", 2, 7);
         ClusterClient publisher = connect("n3", "admin", "admin", null);
         // A silent fourth node keeps the old copy of the session subscribed.

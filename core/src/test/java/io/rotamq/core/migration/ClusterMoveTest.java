@@ -10,7 +10,7 @@ import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.List;
@@ -27,9 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClusterMoveTest {
     private static final String GROUP = "$share/g/t";
 
-    private ClusterWorld world = world(OfflineMembers.KEEP);
+    private ClusterWorld world = world(OfflineWorkers.KEEP);
 
-    private static ClusterWorld world(OfflineMembers offline) {
+    private static ClusterWorld world(OfflineWorkers offline) {
         GroupSettings settings =
                 new GroupSettings(
                         "test",
@@ -59,9 +59,9 @@ class ClusterMoveTest {
     }
 
     /**
-     * The session of {@code a} holds a message of each QoS for its group; returns another member.
+     * The session of {@code a} holds a message of each QoS for its group; returns another worker.
      */
-    private ClusterClient keepForAnAbsentMember() {
+    private ClusterClient keepForAnAbsentWorker() {
         subscriber("n1", "a", GROUP).drop();
         world.settle();
         publish(1, "one");
@@ -133,7 +133,7 @@ class ClusterMoveTest {
 
     @Test
     void aNodeThatMissesTheWordThatASessionHasArrivedAsksAgainAndGivesNothingBack() {
-        ClusterClient other = keepForAnAbsentMember();
+        ClusterClient other = keepForAnAbsentWorker();
         world.links.lose(Frame.Moved.class::isInstance);
         ClusterClient after = client("n2", "a");
         world.pass(3_000);
@@ -146,7 +146,7 @@ class ClusterMoveTest {
     @ParameterizedTest
     @ValueSource(strings = {"n1", "n2"})
     void ifEitherNodeIsKilledBeforeThatWordTheRecordDecidesAndNothingIsRepeated(String node) {
-        ClusterClient other = keepForAnAbsentMember();
+        ClusterClient other = keepForAnAbsentWorker();
         world.links.lose(Frame.Moved.class::isInstance);
         ClusterClient after = client("n2", "a");
         assertThat(after.news()).containsExactly("one", "two");
@@ -167,7 +167,7 @@ class ClusterMoveTest {
 
     @Test
     void aSessionThatNoHeirGotGoesOnWhenItsNodeIsBack() {
-        keepForAnAbsentMember();
+        keepForAnAbsentWorker();
         world.links.lose(Frame.Session.class::isInstance);
         ClusterWorld.Box stopped = world.box("n1");
         stopped.shard(0).handOver();
@@ -192,8 +192,8 @@ class ClusterMoveTest {
     @Test
     void aSessionIsFoundWheneverTheAnswerOfTheRegistryIsLost() {
         for (int steps = 0; steps < 12; steps++) {
-            world = world(OfflineMembers.KEEP);
-            keepForAnAbsentMember();
+            world = world(OfflineWorkers.KEEP);
+            keepForAnAbsentWorker();
             world.box("n2").client(0, "a").drop();
             world.work(steps);
             world.box("n2").registry.disconnect();
@@ -206,7 +206,7 @@ class ClusterMoveTest {
 
     @Test
     void sessionsAreOwnedAgainAfterTheRegistryHasLostItsData() {
-        ClusterClient other = keepForAnAbsentMember();
+        ClusterClient other = keepForAnAbsentWorker();
         world.registries.wipe();
         world.pass(5_000);
         assertThat(other.isClosed()).isFalse();
@@ -215,7 +215,7 @@ class ClusterMoveTest {
 
     @Test
     void theBacklogOfANodeThatStopsWaitsAtAnotherInItsOrder() {
-        world = world(OfflineMembers.SKIP);
+        world = world(OfflineWorkers.SKIP);
         subscriber("n1", "a", GROUP).drop();
         List<String> all = IntStream.range(0, 50).mapToObj(String::valueOf).toList();
         all.forEach(payload -> publish(2, payload));
@@ -226,7 +226,7 @@ class ClusterMoveTest {
 
     @Test
     void aMessageOfQos2ThatWaitedLeavesItsNodeOnlyWhenThatIsOnTheDisk() {
-        world = world(OfflineMembers.SKIP);
+        world = world(OfflineWorkers.SKIP);
         subscriber("n1", "a", GROUP).drop();
         publish(2, "once");
         world.box("n3").storing = false;
@@ -240,8 +240,8 @@ class ClusterMoveTest {
     @Test
     void nothingIsLostWhenAllNodesAreStoppedAtNearlyTheSameMoment() {
         for (int lead = 0; lead < 20; lead++) {
-            world = world(OfflineMembers.KEEP);
-            keepForAnAbsentMember().drop();
+            world = world(OfflineWorkers.KEEP);
+            keepForAnAbsentWorker().drop();
             List<ClusterWorld.Box> all = world.boxes();
             world.goesOnStopping("n1");
             world.work(lead);
@@ -314,7 +314,7 @@ class ClusterMoveTest {
 
     /** With a session that has a message, and with a backlog. */
     private void passesOver(String full, Consumer<ClusterWorld.Box> fill) {
-        world = world(OfflineMembers.SKIP);
+        world = world(OfflineWorkers.SKIP);
         subscriber("n1", "a", GROUP).subscribe("own", 2).drop();
         ClusterClient publisher = client("n1", "publisher");
         publisher.publish("own", 2, "queued");
@@ -331,7 +331,7 @@ class ClusterMoveTest {
     @ParameterizedTest
     @ValueSource(strings = {"n2", "n3"})
     void aNodeThatStopsPassesOverAnHeirWhoseBacklogIsFull(String full) {
-        world = world(OfflineMembers.SKIP);
+        world = world(OfflineWorkers.SKIP);
         subscriber("n2", "a", GROUP).drop();
         int most = GroupSettings.DEFAULTS.backlog().maximumMessages();
         fill(full, most);
@@ -343,7 +343,7 @@ class ClusterMoveTest {
 
     @Test
     void aLongBacklogGoesToOneHeirThoughThatIsSlow() {
-        world = world(OfflineMembers.SKIP);
+        world = world(OfflineWorkers.SKIP);
         subscriber("n2", "a", GROUP).drop();
         List<String> all = fill("n1", 5_000);
         List<ClusterWorld.Box> heirs = List.of(world.box("n2"), world.box("n3"));

@@ -170,10 +170,10 @@ class ClusterSessionTest {
     @Test
     void aNodeThatGoesDownHandsItsSessionsOver() {
         ClusterClient a = client("n1", "a").subscribe("t", 1);
-        ClusterClient member = client("n1", "m").subscribe("$share/g/t", 1);
+        ClusterClient worker = client("n1", "m").subscribe("$share/g/t", 1);
         world.settle();
         a.drop();
-        member.drop();
+        worker.drop();
         ClusterClient publisher = publisher("n3");
         publisher.publish("t", 1, "1");
         world.settle();

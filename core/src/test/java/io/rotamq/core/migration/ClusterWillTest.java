@@ -7,7 +7,7 @@ import io.rotamq.core.ClusterWorld;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.mqtt.ReasonCode;
@@ -28,7 +28,7 @@ class ClusterWillTest {
             new GroupSettings(
                     "test",
                     Choice.DEFAULT,
-                    OfflineMembers.KEEP,
+                    OfflineWorkers.KEEP,
                     GroupSettings.DEFAULTS.backlog(),
                     100,
                     GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));

@@ -8,7 +8,7 @@ import io.rotamq.core.paging.TinyPages;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ class InterruptedTransferTest {
     }
 
     /** An offline session on n1 has plain messages, paged on even seeds, and jobs of a group. */
-    private void start(int seed, OfflineMembers offline) {
+    private void start(int seed, OfflineWorkers offline) {
         random = new Random(seed * 0x9E37_79B9_7F4A_7C15L);
         connections.clear();
         world =
@@ -138,7 +138,7 @@ class InterruptedTransferTest {
     private void forEachSeed(Runnable scenario) {
         List<String> failures = new ArrayList<>();
         for (int seed = FIRST; seed < FIRST + SEEDS; seed++) {
-            start(seed, OfflineMembers.KEEP);
+            start(seed, OfflineWorkers.KEEP);
             try {
                 scenario.run();
                 assertNothingIsLost();
@@ -184,8 +184,8 @@ class InterruptedTransferTest {
     }
 
     @Test
-    void aBacklogWaitsForTheNodeOfItsMemberWhenTheRegistryIsEmpty() {
-        start(5, OfflineMembers.SKIP);
+    void aBacklogWaitsForTheNodeOfItsWorkerWhenTheRegistryIsEmpty() {
+        start(5, OfflineWorkers.SKIP);
         List<ClusterWorld.Box> killed = kill(NODES);
         world.registries.wipe();
 
@@ -198,8 +198,8 @@ class InterruptedTransferTest {
     }
 
     @Test
-    void aBacklogWaitsForAMemberWhoseNewOwnerDiedBeforeItHadTheSession() {
-        start(5, OfflineMembers.SKIP);
+    void aBacklogWaitsForAWorkerWhoseNewOwnerDiedBeforeItHadTheSession() {
+        start(5, OfflineWorkers.SKIP);
         world.links.jam("n2", "n1");
         connect("n2");
         world.settle();
@@ -217,7 +217,7 @@ class InterruptedTransferTest {
 
     @Test
     void aBacklogWaitsForADeadNodeWhoseRecordsTheRegistryLoses() {
-        start(5, OfflineMembers.SKIP);
+        start(5, OfflineWorkers.SKIP);
         ClusterWorld.Box killed = kill(List.of("n1")).getFirst();
         world.pass(5_000);
         world.registries.wipe();

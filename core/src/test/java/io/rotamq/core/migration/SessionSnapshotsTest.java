@@ -135,7 +135,7 @@ class SessionSnapshotsTest {
     }
 
     @Test
-    void aMemberOfAGroupTakesItsShareWithItAndStaysAMember() {
+    void aWorkerOfAGroupTakesItsShareWithItAndStaysAWorker() {
         Peer a = here.peer(0, "a").connect();
         a.subscribe("$share/g/t", 1);
         Peer b = here.peer(1, "b").connect();

@@ -12,7 +12,7 @@ import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.MemoryStore;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.Store;
@@ -40,7 +40,7 @@ class UpgradedTransferTest {
             new GroupSettings(
                     "test",
                     Choice.DEFAULT,
-                    OfflineMembers.KEEP,
+                    OfflineWorkers.KEEP,
                     GroupSettings.DEFAULTS.backlog(),
                     100,
                     GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));

@@ -155,7 +155,7 @@ class BacklogPagingTest {
         GroupSettings paused =
                 running.withOptions(running.options().with(GroupOption.PAUSED, true));
         rig = new PagingRig(PagingRig.PAGING, paused);
-        // At QoS 0 no member is ever skipped for a full window.
+        // At QoS 0 no worker is ever skipped for a full window.
         DurableBroker.Peer first = rig.subscribe("first", GROUP, 0);
         DurableBroker.Peer second = rig.subscribe("second", GROUP, 0);
         rig.subscribe("away", GROUP, 1).drop();
@@ -177,7 +177,7 @@ class BacklogPagingTest {
     }
 
     @Test
-    void theShareOfAnOfflineMemberWaitsInTheBacklog() {
+    void theShareOfAnOfflineWorkerWaitsInTheBacklog() {
         GroupSettings usual = PagingRig.group(StrategyName.FAILOVER, Set.of());
         rig =
                 new PagingRig(
@@ -185,7 +185,7 @@ class BacklogPagingTest {
                         new GroupSettings(
                                 "keep",
                                 usual.choice(),
-                                GroupSettings.OfflineMembers.KEEP,
+                                GroupSettings.OfflineWorkers.KEEP,
                                 usual.backlog(),
                                 10,
                                 GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE)));

@@ -131,7 +131,7 @@ class FullQueuesInClusterTest {
                 new GroupSettings(
                         "test",
                         Choice.of(strategy),
-                        usual.offlineMembers(),
+                        usual.offlineWorkers(),
                         usual.backlog(),
                         100,
                         GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));

@@ -65,7 +65,7 @@ final class PagingRig {
                 "test",
                 new GroupSettings.Choice(
                         strategy, GroupSettings.InitialPick.RANDOM, RoutingKey.BY_TOPIC),
-                GroupSettings.OfflineMembers.SKIP,
+                GroupSettings.OfflineWorkers.SKIP,
                 new GroupSettings.BacklogLimits(
                         GroupSettings.Overflow.DROP_OLDEST, 50, 1 << 20, 40, 50, 0, fixed),
                 100,

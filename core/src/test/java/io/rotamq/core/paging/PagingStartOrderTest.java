@@ -6,7 +6,7 @@ import io.rotamq.core.ClusterClient;
 import io.rotamq.core.ClusterWorld;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,7 +17,7 @@ class PagingStartOrderTest {
             new GroupSettings(
                     "test",
                     Choice.of(StrategyName.KEY_SHARED),
-                    OfflineMembers.SKIP,
+                    OfflineWorkers.SKIP,
                     GroupSettings.DEFAULTS.backlog(),
                     100,
                     GroupSettings.DEFAULTS.options());

@@ -55,7 +55,7 @@ class PagingUnderPressureTest {
         return new GroupSettings(
                 "test",
                 usual.choice(),
-                usual.offlineMembers(),
+                usual.offlineWorkers(),
                 limits,
                 100,
                 GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
@@ -207,7 +207,7 @@ class PagingUnderPressureTest {
 
     @ParameterizedTest
     @EnumSource(names = {"KEY_SHARED", "HASH_TOPIC"})
-    void aStuckMemberStallsNoOtherWhenTheAutomaticBudgetIsFull(StrategyName strategy) {
+    void aStuckWorkerStallsNoOtherWhenTheAutomaticBudgetIsFull(StrategyName strategy) {
         PagingRig rig = new PagingRig(PagingRig.SMALL_DISK, PagingRig.group(strategy, Set.of()));
         DurableBroker.Peer stuck = rig.subscribe("stuck", GROUP, 1);
         DurableBroker.Peer healthy = rig.subscribe("healthy", GROUP, 1);

@@ -49,7 +49,7 @@ class RepeatedHandOverTest {
                             StrategyName.KEY_SHARED,
                             GroupSettings.InitialPick.RANDOM,
                             RoutingKey.BY_TOPIC),
-                    GroupSettings.OfflineMembers.SKIP,
+                    GroupSettings.OfflineWorkers.SKIP,
                     new GroupSettings.BacklogLimits(
                             GroupSettings.Overflow.DROP_OLDEST,
                             10_000,

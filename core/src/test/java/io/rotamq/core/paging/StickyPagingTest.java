@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A publisher stays with its member while its messages pass through pages. */
+/** A publisher stays with its worker while its messages pass through pages. */
 class StickyPagingTest {
     private static final List<String> WORKERS = List.of("a", "b", "c", "d");
 
@@ -52,7 +52,7 @@ class StickyPagingTest {
     }
 
     @Test
-    void eachConnectionOfAClientKeepsOneMember() {
+    void eachConnectionOfAClientKeepsOneWorker() {
         for (int first = 1; first < 400; first += 50) {
             rig.publish("t", 1, first, first + 49);
         }

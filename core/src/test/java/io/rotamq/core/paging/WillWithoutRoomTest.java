@@ -37,7 +37,7 @@ class WillWithoutRoomTest {
         return new GroupSettings(
                 "test",
                 usual.choice(),
-                usual.offlineMembers(),
+                usual.offlineWorkers(),
                 limits,
                 100,
                 GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));

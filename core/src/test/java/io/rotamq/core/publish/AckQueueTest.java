@@ -9,7 +9,7 @@ import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Choice;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.RetryPolicy;
@@ -20,8 +20,8 @@ import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupOwner;
 import io.rotamq.core.share.GroupPort;
 import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Member;
 import io.rotamq.core.share.RedeliveryOffer;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.FakeRecipient;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
@@ -113,7 +113,7 @@ class AckQueueTest {
         relieve(group);
     }
 
-    /** A group that withholds from its first message on: its only member is busy. */
+    /** A group that withholds from its first message on: its only worker is busy. */
     private Group behind(String name) {
         Group group = group(name, 1);
         assertThat(publish(group, 1)).isSameAs(group.backpressure());
@@ -125,7 +125,7 @@ class AckQueueTest {
                 new GroupSettings(
                         "test",
                         Choice.DEFAULT,
-                        OfflineMembers.SKIP,
+                        OfflineWorkers.SKIP,
                         new BacklogLimits(
                                 Overflow.SLOW,
                                 1_000,
@@ -137,9 +137,9 @@ class AckQueueTest {
                         1_000,
                         GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
         Group group = new Group(name, Objects.requireNonNull(TopicFilter.parse("t")), 0, settings);
-        group.members()
+        group.workers()
                 .join(
-                        new Member(
+                        new Worker(
                                 group,
                                 new FakeRecipient("busy", 0),
                                 Grant.of(1, false, false, 0, 1)));
@@ -171,7 +171,7 @@ class AckQueueTest {
 
         @Override
         public void deliver(
-                Member member,
+                Worker worker,
                 Grant grant,
                 Message message,
                 long epoch,
@@ -181,7 +181,7 @@ class AckQueueTest {
         }
 
         @Override
-        public void unclaim(Member member, long epoch) {
+        public void unclaim(Worker worker, long epoch) {
             throw new AssertionError("there is no member");
         }
 

@@ -170,7 +170,7 @@ class DurableIdentifiersTest {
     }
 
     @Test
-    void aMemberThatReturnsFirstGoesOnWithItsIdentifier() {
+    void aWorkerThatReturnsFirstGoesOnWithItsIdentifier() {
         subscriber("a", GROUP, 1);
         for (int i = 1; i <= 3; i++) {
             publish(1, i);
@@ -187,7 +187,7 @@ class DurableIdentifiersTest {
     }
 
     @Test
-    void aMemberThatReturnsLaterFindsWhatItHadWithAnother() {
+    void aWorkerThatReturnsLaterFindsWhatItHadWithAnother() {
         subscriber("a", GROUP, 1);
         publish(1, 1);
         broker.crash();

@@ -9,7 +9,7 @@ import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.SharingSettings;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * A publisher, two subscribers and a group, all but one member with durable sessions, while shards
+ * A publisher, two subscribers and a group, all but one worker with durable sessions, while shards
  * and store work in any order, connections break and the process ends at any moment. What was
  * acknowledged arrives: once at QoS 2, at least once at QoS 1, in order; what is sent again has the
  * identifier that it had; and in the end nothing is left in the store.
@@ -58,9 +58,9 @@ class CrashTest {
         private final List<Subscriber> subscribers = new ArrayList<>();
         private final List<Subscriber> group = new ArrayList<>();
         private final int shards;
-        private final int members;
+        private final int workers;
 
-        /** Whether the group has a member whose session ends with its connection. */
+        /** Whether the group has a worker whose session ends with its connection. */
         private final boolean passing;
 
         /** Whether it has one that unsubscribes, and ends its durable session. */
@@ -75,9 +75,9 @@ class CrashTest {
                     new GroupSettings(
                             "test",
                             choice,
-                            random.nextBoolean() ? OfflineMembers.SKIP : OfflineMembers.KEEP,
+                            random.nextBoolean() ? OfflineWorkers.SKIP : OfflineWorkers.KEEP,
                             GroupSettings.DEFAULTS.backlog(),
-                            GroupSettings.DEFAULTS.maximumMembers(),
+                            GroupSettings.DEFAULTS.maximumWorkers(),
                             GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
             CoreSettings defaults = CoreSettings.defaults(shards);
             broker =
@@ -91,23 +91,23 @@ class CrashTest {
                                     .with(TinyPages.of(seed)));
             leaving = random.nextBoolean() && choice.strategy() != StrategyName.EXCLUSIVE;
             passing = random.nextBoolean() && choice.strategy() != StrategyName.EXCLUSIVE;
-            members = choice.strategy() == StrategyName.EXCLUSIVE ? 1 : 1 + random.nextInt(2);
+            workers = choice.strategy() == StrategyName.EXCLUSIVE ? 1 : 1 + random.nextInt(2);
         }
 
         void go() {
             subscribers.add(new Subscriber("a", 2));
             subscribers.add(new Subscriber("b", 1 + random.nextInt(2)));
             int groupQos = 1 + random.nextInt(2);
-            for (int i = 0; i < members; i++) {
+            for (int i = 0; i < workers; i++) {
                 group.add(new Subscriber("member" + i, groupQos));
             }
             for (Subscriber subscriber : subscribers) {
                 subscriber.connect();
                 peer(subscriber).subscribe("t", subscriber.qos);
             }
-            for (Subscriber member : group) {
-                member.connect();
-                peer(member).subscribe(GROUP, groupQos);
+            for (Subscriber worker : group) {
+                worker.connect();
+                peer(worker).subscribe(GROUP, groupQos);
             }
             subscribers.addAll(group);
             if (leaving) {
@@ -204,9 +204,9 @@ class CrashTest {
         private void checkGroup() {
             List<Integer> exactlyOnce = new ArrayList<>();
             Set<Integer> atLeastOnce = new HashSet<>();
-            for (Subscriber member : group) {
-                exactlyOnce.addAll(member.exactlyOnce);
-                atLeastOnce.addAll(member.atLeastOnce);
+            for (Subscriber worker : group) {
+                exactlyOnce.addAll(worker.exactlyOnce);
+                atLeastOnce.addAll(worker.atLeastOnce);
             }
             assertThat(exactlyOnce).as("group: never twice").doesNotHaveDuplicates();
             Set<Integer> got = new HashSet<>(exactlyOnce);
@@ -317,7 +317,7 @@ class CrashTest {
             }
         }
 
-        /** A member of the group that unsubscribes, and at times begins anew. */
+        /** A worker of the group that unsubscribes, and at times begins anew. */
         private final class Quitter extends Subscriber {
             private boolean forgetful;
 
@@ -356,7 +356,7 @@ class CrashTest {
             }
         }
 
-        /** A member of the group whose session ends with its connection. */
+        /** A worker of the group whose session ends with its connection. */
         private final class Visitor extends Subscriber {
             Visitor(int qos) {
                 super("visitor", qos);

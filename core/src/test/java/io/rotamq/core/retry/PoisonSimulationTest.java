@@ -7,7 +7,7 @@ import io.rotamq.core.ClusterWorld;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.RoutingKey;
@@ -45,7 +45,7 @@ class PoisonSimulationTest {
     @EnumSource(names = {"ROUND_ROBIN_PER_GROUP", "HASH_TOPIC", "KEY_SHARED"})
     void aNodeThatStopsHandsOverItsDelayedMessages(StrategyName strategy) {
         GroupSettings settings =
-                settings(strategy, OfflineMembers.SKIP).withRetry(RetryPolicy.DEFAULTS);
+                settings(strategy, OfflineWorkers.SKIP).withRetry(RetryPolicy.DEFAULTS);
         ClusterWorld world = new ClusterWorld(1, 2, settings, true, "n1", "n2");
         ClusterClient device = world.box("n1").client(0, "device");
         ClusterClient worker = world.box("n1").client(0, "w").stuck().subscribe(FILTER, 1);
@@ -73,7 +73,7 @@ class PoisonSimulationTest {
     void aWindowFullOfUnansweredJobsMakesRoomForOthersOnAnyNode(StrategyName strategy) {
         for (String node : List.of("n1", "n2", "n3")) {
             GroupSettings settings =
-                    settings(strategy, OfflineMembers.SKIP)
+                    settings(strategy, OfflineWorkers.SKIP)
                             .withRetry(new RetryPolicy(1_000, 0, 60_000, null));
             ClusterWorld world = new ClusterWorld(1, 2, settings, true, "n1", "n2", "n3");
             Supplier<ClusterClient> connect =
@@ -103,7 +103,7 @@ class PoisonSimulationTest {
         }
     }
 
-    private static GroupSettings settings(StrategyName strategy, OfflineMembers offline) {
+    private static GroupSettings settings(StrategyName strategy, OfflineWorkers offline) {
         var choice =
                 new GroupSettings.Choice(
                         strategy, GroupSettings.InitialPick.RANDOM, RoutingKey.BY_TOPIC);
@@ -132,8 +132,8 @@ class PoisonSimulationTest {
         Run(StrategyName strategy, int seed) {
             random = new SplittableRandom(31L * seed + strategy.name().hashCode());
             String[] nodes = Arrays.copyOf(new String[] {"n1", "n2", "n3"}, 1 + seed % 3);
-            OfflineMembers offline =
-                    random.nextInt(4) == 0 ? OfflineMembers.KEEP : OfflineMembers.SKIP;
+            OfflineWorkers offline =
+                    random.nextInt(4) == 0 ? OfflineWorkers.KEEP : OfflineWorkers.SKIP;
             GroupSettings settings =
                     settings(strategy, offline)
                             .withRetry(new RetryPolicy(0, ATTEMPTS, 2_000, TopicName.of("dead")));

@@ -11,7 +11,7 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.SharingSettings;
@@ -227,7 +227,7 @@ class RetryTest {
                 new GroupSettings(
                         "test",
                         GroupSettings.Choice.DEFAULT,
-                        OfflineMembers.SKIP,
+                        OfflineWorkers.SKIP,
                         one,
                         9,
                         GroupOptions.DEFAULTS.with(ONE_ATTEMPT)));

@@ -15,7 +15,7 @@ import io.rotamq.core.session.QuietPort;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -47,7 +47,7 @@ class RoutesTest {
     void aJoinToAGroupThatIsThereInvalidatesNothing() {
         join("$share/g/t");
         long epoch = routes.epoch();
-        Member second = join("$share/g/t");
+        Worker second = join("$share/g/t");
         assertThat(routes.epoch()).isEqualTo(epoch);
         assertThat(routes.leave(second)).isFalse();
         assertThat(routes.epoch()).isEqualTo(epoch);
@@ -57,14 +57,14 @@ class RoutesTest {
 
     @Test
     void findsGroupsByIdentity() {
-        Member member = join("$share/g/t");
+        Worker worker = join("$share/g/t");
         join("$share/g/t/#");
         join("$queue/t");
         assertThat(routes.groups()).isEqualTo(3);
-        assertThat(routes.group("g", filter("t"))).isSameAs(member.group());
+        assertThat(routes.group("g", filter("t"))).isSameAs(worker.group());
         assertThat(routes.group("$queue", filter("t"))).isNotNull();
         assertThat(routes.group("h", filter("t"))).isNull();
-        assertThat(routes.leave(member)).isTrue();
+        assertThat(routes.leave(worker)).isTrue();
         assertThat(routes.group("g", filter("t"))).isNull();
         List<String> left = new ArrayList<>();
         routes.forEachGroup(group -> left.add(group.toString()));
@@ -74,9 +74,9 @@ class RoutesTest {
 
     @Test
     void aNewGroupTakesThePlaceOfOneThatEnded() {
-        Member first = join("$share/g/t");
+        Worker first = join("$share/g/t");
         routes.leave(first);
-        Member second = join("$share/g/t");
+        Worker second = join("$share/g/t");
         assertThat(second.group()).isNotSameAs(first.group());
         assertThat(routes.match(TOPIC).groups()).containsExactly(second.group());
     }
@@ -87,15 +87,15 @@ class RoutesTest {
         assertTimeout(
                 Duration.ofSeconds(20),
                 () -> {
-                    List<Member> members = new ArrayList<>();
+                    List<Worker> workers = new ArrayList<>();
                     for (int i = 0; i < CROWD; i++) {
-                        members.add(join("$share/g" + i + "/t"));
+                        workers.add(join("$share/g" + i + "/t"));
                     }
                     Group[] matched = routes.match(TOPIC).groups();
                     assertThat(matched).hasSize(CROWD);
-                    assertThat(matched[77]).isSameAs(members.get(77).group());
-                    for (Member member : members) {
-                        assertThat(routes.leave(member)).isTrue();
+                    assertThat(matched[77]).isSameAs(workers.get(77).group());
+                    for (Worker worker : workers) {
+                        assertThat(routes.leave(worker)).isTrue();
                     }
                 });
         assertThat(routes.groups()).isZero();
@@ -139,7 +139,7 @@ class RoutesTest {
         assertThat(routes.match(TOPIC).isEmpty()).isTrue();
     }
 
-    private Member join(String filter) {
+    private Worker join(String filter) {
         SubscriptionFilter parsed = Objects.requireNonNull(SubscriptionFilter.parse(filter));
         return routes.join(parsed, session, grant(), KeyFilter.ALL_KEYS);
     }

@@ -6,7 +6,7 @@ import io.rotamq.core.port.Meter;
 import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import java.util.List;
 
 /** A shard for sessions that give nothing back to groups. */
@@ -35,7 +35,7 @@ public record QuietPort(
     }
 
     @Override
-    public void requestDispatch(Member member) {
+    public void requestDispatch(Worker worker) {
         throw new AssertionError("nothing waits");
     }
 

@@ -14,7 +14,7 @@ import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
@@ -32,8 +32,8 @@ class SendQueueTest {
 
     private final MemoryBudget memory = new MemoryBudget(10_000);
     private final Meter meter = new Meter();
-    private final Member member =
-            new Member(
+    private final Worker worker =
+            new Worker(
                     new Group(
                             "g",
                             Objects.requireNonNull(TopicFilter.parse("t")),
@@ -41,7 +41,7 @@ class SendQueueTest {
                             new GroupSettings(
                                     "keep",
                                     GroupSettings.Choice.DEFAULT,
-                                    GroupSettings.OfflineMembers.KEEP,
+                                    GroupSettings.OfflineWorkers.KEEP,
                                     GroupSettings.DEFAULTS.backlog(),
                                     1,
                                     GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE))),
@@ -114,7 +114,7 @@ class SendQueueTest {
     }
 
     @Test
-    void takesOutTheShareOfOneMemberInOrder() {
+    void takesOutTheShareOfOneWorkerInOrder() {
         SendQueue queue = queue(100, 10_000, true);
         session.deliver(message(1), GRANT);
         keep(2);
@@ -125,7 +125,7 @@ class SendQueueTest {
                                 .execute(
                                         SessionCommands.dequeue(
                                                 session.state(),
-                                                w -> w.member() == member,
+                                                w -> w.worker() == worker,
                                                 SessionChange.Disposition.DONE)))
                 .extracting(w -> w.message().arrival())
                 .containsExactly(2L, 4L);
@@ -191,7 +191,7 @@ class SendQueueTest {
     }
 
     private void keep(long arrival) {
-        session.deliver(member, GRANT, message(arrival), -1, null, null);
+        session.deliver(worker, GRANT, message(arrival), -1, null, null);
     }
 
     private static Message message(long arrival) {

@@ -20,8 +20,8 @@ public final class SessionInsight {
             Session session, Group group, Predicate<Publish> message) {
         for (InflightDelivery o = session.state().inflight.first(); o != null; o = o.next) {
             if (o.qos == 2
-                    && o.member != null
-                    && o.member.group().equals(group)
+                    && o.worker != null
+                    && o.worker.group().equals(group)
                     && message.test(o.message.publish())) {
                 return true;
             }

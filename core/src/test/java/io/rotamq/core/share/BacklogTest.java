@@ -20,7 +20,7 @@ class BacklogTest {
     private static final Strategy BY_QOS =
             new Strategy() {
                 @Override
-                public @Nullable Member choose(
+                public @Nullable Worker choose(
                         Roster roster, Message message, DispatchAttempt claim) {
                     return null;
                 }
@@ -48,7 +48,7 @@ class BacklogTest {
     }
 
     @Test
-    void putsWhatMembersGaveBackFirstAndTheOldestOfItFirst() {
+    void putsWhatWorkersGaveBackFirstAndTheOldestOfItFirst() {
         add(1, 7);
         returned(1, 5);
         returned(2, 3);

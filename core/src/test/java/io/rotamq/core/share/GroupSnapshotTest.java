@@ -8,7 +8,7 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.share.GroupSnapshot.ConnectionSnapshot;
-import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
+import io.rotamq.core.share.GroupSnapshot.WorkerSnapshot;
 import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.FakeRecipient;
 import io.rotamq.core.strategy.Grant;
@@ -39,7 +39,7 @@ class GroupSnapshotTest {
         assertThat(snapshot.filter()).isEqualTo("t/+");
         assertThat(snapshot.owner()).isEqualTo(3);
         assertThat(snapshot.settings()).isEqualTo(GroupSettings.DEFAULTS);
-        assertThat(snapshot.members()).isEmpty();
+        assertThat(snapshot.workers()).isEmpty();
         assertThat(snapshot.drops()).isEmpty();
     }
 
@@ -54,43 +54,43 @@ class GroupSnapshotTest {
     }
 
     @Test
-    void showsHowMuchOfAMembersWindowIsTaken() {
+    void showsHowMuchOfAWorkersWindowIsTaken() {
         FakeRecipient recipient = join("a", 9);
         recipient.connectionDetails = new ConnectionDetails("192.0.2.1:1", 9);
         dispatcher.publish(group, Messages.of(1, 1), null);
         dispatcher.publish(group, Messages.of(1, 2), null);
 
-        assertThat(member().connection())
+        assertThat(worker().connection())
                 .isEqualTo(new ConnectionSnapshot("192.0.2.1:1", 9, 2, false));
         recipient.window.block(true);
-        assertThat(member().connection())
+        assertThat(worker().connection())
                 .isEqualTo(new ConnectionSnapshot("192.0.2.1:1", 9, 2, true));
     }
 
     @Test
-    void showsAMemberThatIsAwayWithoutAConnection() {
+    void showsAWorkerThatIsAwayWithoutAConnection() {
         join("a", 9).disconnect();
 
-        assertThat(member().connection()).isNull();
-        assertThat(member().clientId()).isEqualTo("a");
-        assertThat(member().qos()).isEqualTo(1);
+        assertThat(worker().connection()).isNull();
+        assertThat(worker().clientId()).isEqualTo("a");
+        assertThat(worker().qos()).isEqualTo(1);
         assertThat(group.snapshot().connected()).isZero();
     }
 
     @Test
-    void addsUpWhatMembersDid() {
+    void addsUpWhatWorkersDid() {
         join("a", 9);
         join("b", 9);
-        DeliveryCounters a = Member.of(group.roster().member(0)).counters();
+        DeliveryCounters a = Worker.of(group.roster().worker(0)).counters();
         a.countDelivered();
         a.countDelivered();
         a.countAcknowledged();
         a.countRefused();
-        DeliveryCounters b = Member.of(group.roster().member(1)).counters();
+        DeliveryCounters b = Worker.of(group.roster().worker(1)).counters();
         b.countDelivered();
         b.countRedispatched();
 
-        assertThat(group.snapshot().members().get(0).counts())
+        assertThat(group.snapshot().workers().get(0).counts())
                 .isEqualTo(new DeliveryCounters.Counts(2, 1, 1, 0));
         assertThat(group.snapshot().counts()).isEqualTo(new DeliveryCounters.Counts(3, 1, 1, 1));
     }
@@ -119,13 +119,13 @@ class GroupSnapshotTest {
         assertThat(group.snapshot().waiting().behind()).isTrue();
     }
 
-    private MemberSnapshot member() {
-        return group.snapshot().members().getFirst();
+    private WorkerSnapshot worker() {
+        return group.snapshot().workers().getFirst();
     }
 
     private FakeRecipient join(String clientId, int credit) {
         FakeRecipient recipient = new FakeRecipient(clientId, credit);
-        group.members().join(new Member(group, recipient, Grant.of(1, false, false, 0, 1)));
+        group.workers().join(new Worker(group, recipient, Grant.of(1, false, false, 0, 1)));
         return recipient;
     }
 
@@ -138,7 +138,7 @@ class GroupSnapshotTest {
 
         @Override
         public void deliver(
-                Member member,
+                Worker worker,
                 Grant grant,
                 Message message,
                 long epoch,
@@ -148,7 +148,7 @@ class GroupSnapshotTest {
         }
 
         @Override
-        public void unclaim(Member member, long epoch) {
+        public void unclaim(Worker worker, long epoch) {
             throw new AssertionError("nothing is claimed in vain");
         }
 

@@ -25,20 +25,20 @@ class GroupTest {
                     0,
                     with(StrategyName.STICKY));
     private final FakeRecipient recipient = new FakeRecipient("a", 1);
-    private final Member member = new Member(group, recipient, Grant.of(1, false, false, 0, 1));
+    private final Worker worker = new Worker(group, recipient, Grant.of(1, false, false, 0, 1));
 
     @Test
-    void retiresItsStrategyWithItsLastMember() {
-        group.members().join(member);
+    void retiresItsStrategyWithItsLastWorker() {
+        group.workers().join(worker);
         Strategy strategy = group.strategy();
         assertThat(strategy.hasRetired()).isFalse();
-        group.members().leave(member);
+        group.workers().leave(worker);
         assertThat(strategy.hasRetired()).isTrue();
     }
 
     @Test
     void retiresAStrategyThatAnotherTakesThePlaceOf() {
-        group.members().join(member);
+        group.workers().join(worker);
         Strategy strategy = group.strategy();
         group.reconfigure(with(StrategyName.ROUND_ROBIN));
         assertThat(strategy.hasRetired()).isTrue();
@@ -46,23 +46,23 @@ class GroupTest {
     }
 
     @Test
-    void tellsRostersApartWhenAMemberSubscribesAgain() {
-        group.members().join(member);
+    void tellsRostersApartWhenAWorkerSubscribesAgain() {
+        group.workers().join(worker);
         Roster before = group.roster();
-        group.members().resubscribe(member, member.grant(), KeyFilter.of(List.of("k")));
+        group.workers().resubscribe(worker, worker.grant(), KeyFilter.of(List.of("k")));
         assertThat(group.roster()).isNotSameAs(before);
-        assertThat(member.keys().globs()).containsExactly("k");
+        assertThat(worker.keys().globs()).containsExactly("k");
     }
 
     @Test
-    void refreshesTheMemberThatItIsToldOf() {
-        group.members().join(member);
+    void refreshesTheWorkerThatItIsToldOf() {
+        group.workers().join(worker);
         recipient.disconnect();
-        group.members().refresh(member);
+        group.workers().refresh(worker);
         assertThat(group.roster().rotationSize()).isZero();
         assertThat(group.roster().size()).isEqualTo(1);
         recipient.reconnect(1);
-        group.members().refresh(member);
+        group.workers().refresh(worker);
         assertThat(group.roster().rotationSize()).isEqualTo(1);
     }
 
@@ -71,9 +71,9 @@ class GroupTest {
         return new GroupSettings(
                 "test",
                 Choice.of(strategy),
-                usual.offlineMembers(),
+                usual.offlineWorkers(),
                 usual.backlog(),
-                usual.maximumMembers(),
+                usual.maximumWorkers(),
                 GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
     }
 }

@@ -9,7 +9,7 @@ import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Choice;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.RetryPolicy;
@@ -37,18 +37,18 @@ class RoundRobinPerGroupTest {
 
     private final Dispatcher dispatcher =
             new Dispatcher(new NoPort(), new Meter(), new MemoryBudget(MANY), 1);
-    private Group group = group(OfflineMembers.SKIP);
+    private Group group = group(OfflineWorkers.SKIP);
     private final List<FakeRecipient> recipients = new ArrayList<>();
-    private final List<Member> members = new ArrayList<>();
+    private final List<Worker> workers = new ArrayList<>();
 
     @Test
-    void givesEachMemberItsTurn() {
+    void givesEachWorkerItsTurn() {
         join("a", "b", "c");
         assertThat(chosen(7)).isEqualTo("abcabca");
     }
 
     @Test
-    void movesPastTheChosenMemberAfterASkip() {
+    void movesPastTheChosenWorkerAfterASkip() {
         join("a", "b", "c");
         recipients.get(0).window.open(0);
         assertThat(chosen(1)).isEqualTo("b");
@@ -67,7 +67,7 @@ class RoundRobinPerGroupTest {
     }
 
     @Test
-    void givesNobodyADoubleShareWhileAMemberIsOffline() {
+    void givesNobodyADoubleShareWhileAWorkerIsOffline() {
         join("a", "b", "c");
         disconnect(1);
         assertThat(group.roster().rotationSize()).isEqualTo(2);
@@ -75,8 +75,8 @@ class RoundRobinPerGroupTest {
     }
 
     @Test
-    void letsAMemberThatKeepsItsTurnHaveItWhileOffline() {
-        group = group(OfflineMembers.KEEP);
+    void letsAWorkerThatKeepsItsTurnHaveItWhileOffline() {
+        group = group(OfflineWorkers.KEEP);
         join("a", "b");
         recipients.get(0).persistent = true;
         disconnect(0);
@@ -87,15 +87,15 @@ class RoundRobinPerGroupTest {
     }
 
     @Test
-    void keepsNoTurnForAMemberWithoutPersistentSession() {
-        group = group(OfflineMembers.KEEP);
+    void keepsNoTurnForAWorkerWithoutPersistentSession() {
+        group = group(OfflineWorkers.KEEP);
         join("a", "b");
         disconnect(0);
         assertThat(chosen(3)).isEqualTo("bbb");
     }
 
     @Test
-    void keepsTheTurnWhenAMemberJoins() {
+    void keepsTheTurnWhenAWorkerJoins() {
         join("a", "b");
         assertThat(chosen(1)).isEqualTo("a");
         join("c");
@@ -103,18 +103,18 @@ class RoundRobinPerGroupTest {
     }
 
     @Test
-    void keepsTheTurnWhenAMemberInFrontLeaves() {
+    void keepsTheTurnWhenAWorkerInFrontLeaves() {
         join("a", "b", "c");
         assertThat(chosen(2)).isEqualTo("ab");
-        assertThat(group.members().leave(members.get(0))).isFalse();
+        assertThat(group.workers().leave(workers.get(0))).isFalse();
         assertThat(chosen(3)).isEqualTo("cbc");
     }
 
     @Test
-    void passesTheTurnOnWhenItsMemberLeaves() {
+    void passesTheTurnOnWhenItsWorkerLeaves() {
         join("a", "b", "c");
         assertThat(chosen(1)).isEqualTo("a");
-        group.members().leave(members.get(1));
+        group.workers().leave(workers.get(1));
         assertThat(chosen(3)).isEqualTo("cac");
     }
 
@@ -141,18 +141,18 @@ class RoundRobinPerGroupTest {
     }
 
     @Test
-    void endsWithItsLastMember() {
+    void endsWithItsLastWorker() {
         join("a", "b");
-        assertThat(group.members().leave(members.get(1))).isFalse();
+        assertThat(group.workers().leave(workers.get(1))).isFalse();
         assertThat(group.hasEnded()).isFalse();
-        assertThat(group.members().leave(members.get(0))).isTrue();
+        assertThat(group.workers().leave(workers.get(0))).isTrue();
         assertThat(group.hasEnded()).isTrue();
         assertThat(chosen(1)).isEqualTo("-");
     }
 
     /** With credit for everybody each choice takes one turn, whoever chooses on which thread. */
     @Test
-    void dividesEvenlyAmongMembersWhenSeveralShardsChoose() throws Exception {
+    void dividesEvenlyAmongWorkersWhenSeveralShardsChoose() throws Exception {
         join("a", "b", "c");
         recipients.forEach(r -> r.window.open(MANY));
         int each = 30_000;
@@ -174,12 +174,12 @@ class RoundRobinPerGroupTest {
     private void chooseMany(int each, AtomicInteger[] counts) {
         Dispatcher own = new Dispatcher(new NoPort(), new Meter(), new MemoryBudget(MANY), 1);
         for (int i = 0; i < each; i++) {
-            Member member = Objects.requireNonNull(own.choose(group, Messages.of(1, i)));
-            counts[members.indexOf(member)].incrementAndGet();
+            Worker worker = Objects.requireNonNull(own.choose(group, Messages.of(1, i)));
+            counts[workers.indexOf(worker)].incrementAndGet();
         }
     }
 
-    private static Group group(OfflineMembers offline) {
+    private static Group group(OfflineWorkers offline) {
         GroupSettings settings =
                 new GroupSettings(
                         "test",
@@ -201,16 +201,16 @@ class RoundRobinPerGroupTest {
     private void join(String... names) {
         for (String name : names) {
             FakeRecipient recipient = new FakeRecipient(name, 100);
-            Member member = new Member(group, recipient, Grant.of(1, false, false, 0, 1));
+            Worker worker = new Worker(group, recipient, Grant.of(1, false, false, 0, 1));
             recipients.add(recipient);
-            members.add(member);
-            group.members().join(member);
+            workers.add(worker);
+            group.workers().join(worker);
         }
     }
 
     private void disconnect(int index) {
         recipients.get(index).disconnect();
-        group.members().refresh(members.get(index));
+        group.workers().refresh(workers.get(index));
     }
 
     private String chosen(int times) {
@@ -221,8 +221,8 @@ class RoundRobinPerGroupTest {
         return names.toString();
     }
 
-    private static String name(Member member) {
-        return member == null ? "-" : member.recipient().clientId();
+    private static String name(Worker worker) {
+        return worker == null ? "-" : worker.recipient().clientId();
     }
 
     /** Choosing needs nothing of the shard. */
@@ -234,7 +234,7 @@ class RoundRobinPerGroupTest {
 
         @Override
         public void deliver(
-                Member member,
+                Worker worker,
                 Grant grant,
                 Message message,
                 long epoch,
@@ -244,7 +244,7 @@ class RoundRobinPerGroupTest {
         }
 
         @Override
-        public void unclaim(Member member, long epoch) {
+        public void unclaim(Worker worker, long epoch) {
             throw new AssertionError("not asked for");
         }
 

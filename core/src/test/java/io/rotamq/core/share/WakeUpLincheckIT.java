@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nothing stays in a backlog while a member could take it: whoever puts a message there and whoever
+ * Nothing stays in a backlog while a worker could take it: whoever puts a message there and whoever
  * gives a credit back, one of them sees the other. The owner's mailbox is a lock here.
  */
 public class WakeUpLincheckIT {
@@ -36,7 +36,7 @@ public class WakeUpLincheckIT {
         owner =
                 new GroupOwner(
                         port, new Dispatcher(port, new Meter(), memory, 1), new Meter(), memory);
-        group.members().join(new Member(group, recipient, Grant.of(1, false, false, 0, 1)));
+        group.workers().join(new Worker(group, recipient, Grant.of(1, false, false, 0, 1)));
     }
 
     @Operation
@@ -94,7 +94,7 @@ public class WakeUpLincheckIT {
 
         @Override
         public void deliver(
-                Member member,
+                Worker worker,
                 Grant grant,
                 Message message,
                 long epoch,
@@ -104,7 +104,7 @@ public class WakeUpLincheckIT {
         }
 
         @Override
-        public void unclaim(Member member, long epoch) {
+        public void unclaim(Worker worker, long epoch) {
             throw new IllegalStateException("nothing was offered");
         }
 

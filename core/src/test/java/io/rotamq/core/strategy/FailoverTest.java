@@ -3,7 +3,7 @@ package io.rotamq.core.strategy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.GroupSettings.Choice;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.mqtt.Publish;
 import org.junit.jupiter.api.Test;
@@ -12,13 +12,13 @@ class FailoverTest {
     private final StrategyFixture choosing = new StrategyFixture(StrategyName.FAILOVER);
 
     @Test
-    void givesEverythingToTheMostSeniorMember() {
+    void givesEverythingToTheMostSeniorWorker() {
         choosing.join("a", "b", "c");
         assertThat(choosing.next("p", 3) + choosing.next("q", 3)).isEqualTo("aaaaaa");
     }
 
     @Test
-    void failsOverToTheMostSeniorOtherMemberAndNotBack() {
+    void failsOverToTheMostSeniorOtherWorkerAndNotBack() {
         choosing.join("a", "b", "c");
         choosing.disconnect("a");
         assertThat(choosing.next("p", 2)).isEqualTo("bb");
@@ -33,7 +33,7 @@ class FailoverTest {
         choosing.join("a", "b");
         choosing.recipient("a").disconnect();
         assertThat(choosing.next("p")).isEqualTo("b");
-        choosing.refresh(choosing.member("a"));
+        choosing.refresh(choosing.worker("a"));
         choosing.reconnect("a");
         assertThat(choosing.next("p")).isEqualTo("b");
     }
@@ -50,11 +50,11 @@ class FailoverTest {
     }
 
     @Test
-    void waitsForTheActiveMemberWhileItIsFull() {
+    void waitsForTheActiveWorkerWhileItIsFull() {
         choosing.join("a", "b");
         choosing.fill("a");
         assertThat(choosing.next("p")).isEqualTo("-");
-        assertThat(choosing.claim.awaited()).isSameAs(choosing.member("a"));
+        assertThat(choosing.claim.awaited()).isSameAs(choosing.worker("a"));
         choosing.relieve("a");
         assertThat(choosing.next("p")).isEqualTo("a");
     }
@@ -69,9 +69,9 @@ class FailoverTest {
     }
 
     @Test
-    void keepsTheActiveMemberThatKeepsItsTurn() {
+    void keepsTheActiveWorkerThatKeepsItsTurn() {
         StrategyFixture keep =
-                new StrategyFixture(Choice.of(StrategyName.FAILOVER), OfflineMembers.KEEP);
+                new StrategyFixture(Choice.of(StrategyName.FAILOVER), OfflineWorkers.KEEP);
         keep.join("a", "b");
         keep.recipient("a").persistent = true;
         keep.disconnect("a");

@@ -3,7 +3,7 @@ package io.rotamq.core.strategy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.GroupSettings.Choice;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.mqtt.Publish;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What all strategies promise that hash something to a member. */
+/** What all strategies promise that hash something to a worker. */
 class HashTest {
     private static final int KEYS = 20_000;
 
@@ -35,13 +35,13 @@ class HashTest {
             this.key = key;
         }
 
-        StrategyFixture group(OfflineMembers offline) {
+        StrategyFixture group(OfflineWorkers offline) {
             Choice usual = Choice.of(strategy);
             return new StrategyFixture(new Choice(strategy, usual.initialPick(), key), offline);
         }
 
         StrategyFixture group() {
-            return group(OfflineMembers.SKIP);
+            return group(OfflineWorkers.SKIP);
         }
 
         Message message(StrategyFixture choosing, int qos, int i) {
@@ -97,7 +97,7 @@ class HashTest {
 
     @ParameterizedTest
     @EnumSource
-    void movesOnlyWhatALostMemberOwnedAndBack(By by) {
+    void movesOnlyWhatALostWorkerOwnedAndBack(By by) {
         StrategyFixture choosing = by.group().crowd(10);
         List<String> before = owners(by, choosing);
         choosing.disconnect("m0");
@@ -132,11 +132,11 @@ class HashTest {
         String owner = by.next(choosing, 5);
         choosing.fill(owner);
         assertThat(by.next(choosing, 5)).isEqualTo("-");
-        assertThat(choosing.claim.awaited()).isSameAs(choosing.member(owner));
+        assertThat(choosing.claim.awaited()).isSameAs(choosing.worker(owner));
         choosing.recipient(owner).window.open(1);
         choosing.recipient(owner).window.block(true);
         assertThat(by.next(choosing, 5)).isEqualTo("-");
-        assertThat(choosing.claim.awaited()).isSameAs(choosing.member(owner));
+        assertThat(choosing.claim.awaited()).isSameAs(choosing.worker(owner));
     }
 
     @ParameterizedTest
@@ -150,7 +150,7 @@ class HashTest {
             assertThat(choosing.claim.result().skipped())
                     .containsExactly(
                             new DispatchResult.Skipped(
-                                    choosing.member(owner), SkipReason.TOO_LARGE));
+                                    choosing.worker(owner), SkipReason.TOO_LARGE));
             choosing.recipient(owner).fits = true;
             choosing.disconnect(owner);
             assertThat(by.next(choosing, key)).isEqualTo(substitute);
@@ -171,7 +171,7 @@ class HashTest {
     @ParameterizedTest
     @EnumSource
     void keepsForAnOwnerThatKeepsItsTurn(By by) {
-        StrategyFixture choosing = by.group(OfflineMembers.KEEP).crowd(4);
+        StrategyFixture choosing = by.group(OfflineWorkers.KEEP).crowd(4);
         String owner = by.next(choosing, 9);
         choosing.recipient(owner).persistent = true;
         choosing.disconnect(owner);
@@ -203,11 +203,11 @@ class HashTest {
         assertThat(choosing.claim.isKeyFiltered()).isFalse();
     }
 
-    /** While the rules change, shards choose by both among the same members. */
+    /** While the rules change, shards choose by both among the same workers. */
     @Test
     void isNotMisledByWhatKeySharedFound() {
         StrategyFixture choosing = By.KEY.group().join("a");
-        Candidate zero = choosing.member("a");
+        Candidate zero = choosing.worker("a");
         choosing.renew(zero, Grant.of(0, false, false, 0, 2), zero.keys());
         Message message = By.KEY.message(choosing, 1, 1);
         Roster roster = choosing.roster();

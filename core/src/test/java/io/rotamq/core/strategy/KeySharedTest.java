@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.InitialPick;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.RoutingKey;
 import java.util.HashSet;
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What key_shared asks of a member besides owning the key. */
+/** What key_shared asks of a worker besides owning the key. */
 class KeySharedTest {
     private final StrategyFixture choosing =
             new StrategyFixture(
@@ -20,10 +20,10 @@ class KeySharedTest {
                             StrategyName.KEY_SHARED,
                             InitialPick.RANDOM,
                             new RoutingKey.TopicLevel(1)),
-                    OfflineMembers.SKIP);
+                    OfflineWorkers.SKIP);
 
     @Test
-    void givesAKeyOnlyToMembersWhoseFilterMatches() {
+    void givesAKeyOnlyToWorkersWhoseFilterMatches() {
         join("pay", "payment", "refund-?");
         join("ship", "ship*");
         join("all");
@@ -37,7 +37,7 @@ class KeySharedTest {
     }
 
     @Test
-    void givesAKeyThatIsTooLongOnlyToMembersThatTakeEveryKey() {
+    void givesAKeyThatIsTooLongOnlyToWorkersThatTakeEveryKey() {
         String longest = "a".repeat(MessageKey.MAXIMUM_LENGTH);
         join("some", "a*");
         assertThat(choosing.next("p", longest)).isEqualTo("some");
@@ -75,29 +75,29 @@ class KeySharedTest {
     void obeysANewFilterAtOnce() {
         join("a", "x");
         assertThat(choosing.next("p", "y")).isEqualTo("-");
-        Candidate member = choosing.member("a");
-        choosing.renew(member, member.grant(), KeyFilter.of(List.of("y")));
+        Candidate worker = choosing.worker("a");
+        choosing.renew(worker, worker.grant(), KeyFilter.of(List.of("y")));
         assertThat(choosing.next("p", "y")).isEqualTo("a");
         assertThat(choosing.next("p", "x")).isEqualTo("-");
     }
 
     @Test
-    void passesOverMembersThatDoNotAcknowledge() {
+    void passesOverWorkersThatDoNotAcknowledge() {
         choosing.join("zero", 0);
         assertThat(choosing.next("p", "k")).isEqualTo("-");
         assertThat(choosing.claim.isKeyFiltered()).isFalse();
         assertThat(choosing.claim.isTooLargeForAll()).isFalse();
         assertThat(choosing.claim.result())
                 .isEqualTo(
-                        new DispatchResult.NoMember(
+                        new DispatchResult.NoWorker(
                                 List.of(
                                         new DispatchResult.Skipped(
-                                                choosing.member("zero"), SkipReason.QOS_TOO_LOW))));
+                                                choosing.worker("zero"), SkipReason.QOS_TOO_LOW))));
         choosing.join("one", 1);
         for (int i = 0; i < 20; i++) {
             assertThat(choosing.next("p", "k" + i)).isEqualTo("one");
         }
-        Candidate zero = choosing.member("zero");
+        Candidate zero = choosing.worker("zero");
         choosing.renew(zero, Grant.of(2, false, false, 0, 2), zero.keys());
         Set<String> owners = new HashSet<>();
         for (int i = 0; i < 20; i++) {
@@ -109,7 +109,7 @@ class KeySharedTest {
     }
 
     private void join(String name, String... globs) {
-        Candidate member = choosing.join(name, 1);
-        choosing.renew(member, member.grant(), KeyFilter.of(List.of(globs)));
+        Candidate worker = choosing.join(name, 1);
+        choosing.renew(worker, worker.grant(), KeyFilter.of(List.of(globs)));
     }
 }

@@ -31,7 +31,7 @@ class LeastInflightTest {
     }
 
     @Test
-    void givesNothingMoreToAMemberThatLagsBehindUntilItCatchesUp() {
+    void givesNothingMoreToAWorkerThatLagsBehindUntilItCatchesUp() {
         choosing.join("a", "b", "c");
         for (String name : choosing.names()) {
             open(name, 10);
@@ -62,7 +62,7 @@ class LeastInflightTest {
     }
 
     @Test
-    void sparesSlowMembersOfALargeGroup() {
+    void sparesSlowWorkersOfALargeGroup() {
         choosing.crowd(100);
         for (String name : choosing.names()) {
             open(name, 20);
@@ -86,7 +86,7 @@ class LeastInflightTest {
         assertThat(choosing.next("p")).isEqualTo("-");
         assertThat(choosing.claim.result().skipped())
                 .hasSize(20)
-                .extracting(DispatchResult.Skipped::member)
+                .extracting(DispatchResult.Skipped::worker)
                 .doesNotHaveDuplicates();
         open("m17", 1);
         assertThat(choosing.next("p")).isEqualTo("m17");
@@ -94,7 +94,7 @@ class LeastInflightTest {
     }
 
     @Test
-    void goesOnWhenMembersComeAndGo() {
+    void goesOnWhenWorkersComeAndGo() {
         choosing.join("a", "b", "c");
         choosing.next("p", 3);
         choosing.leave("c");

@@ -14,9 +14,9 @@ class RandomChoiceTest {
 
     @ParameterizedTest
     @EnumSource(names = {"RANDOM", "LOCAL"})
-    void spreadsOverAllMembersAlike(StrategyName name) {
+    void spreadsOverAllWorkersAlike(StrategyName name) {
         StrategyFixture choosing = new StrategyFixture(name).crowd(8);
-        assertThat(counts(choosing)).hasSize(8).allSatisfy((member, n) -> isFair(n, 8));
+        assertThat(counts(choosing)).hasSize(8).allSatisfy((worker, n) -> isFair(n, 8));
     }
 
     @Test
@@ -25,7 +25,7 @@ class RandomChoiceTest {
         choosing.fill("m2");
         choosing.fill("m3");
         choosing.disconnect("m6");
-        assertThat(counts(choosing)).hasSize(5).allSatisfy((member, n) -> isFair(n, 5));
+        assertThat(counts(choosing)).hasSize(5).allSatisfy((worker, n) -> isFair(n, 5));
     }
 
     @Test
@@ -35,7 +35,7 @@ class RandomChoiceTest {
         assertThat(choosing.next("p")).isEqualTo("-");
         assertThat(choosing.claim.result().skipped())
                 .hasSize(9)
-                .extracting(DispatchResult.Skipped::member)
+                .extracting(DispatchResult.Skipped::worker)
                 .doesNotHaveDuplicates();
         choosing.relieve("m4");
         assertThat(choosing.next("p")).isEqualTo("m4");
@@ -48,8 +48,8 @@ class RandomChoiceTest {
         assertThat(one.next("p", 50)).isEqualTo(same.next("q", 50));
     }
 
-    private static void isFair(int count, int members) {
-        assertThat(count).isBetween(MESSAGES * 8 / 10 / members, MESSAGES * 12 / 10 / members);
+    private static void isFair(int count, int workers) {
+        assertThat(count).isBetween(MESSAGES * 8 / 10 / workers, MESSAGES * 12 / 10 / workers);
     }
 
     private static Map<String, Integer> counts(StrategyFixture choosing) {

@@ -24,7 +24,7 @@ class RosterTest {
             new StrategyFixture(StrategyName.ROUND_ROBIN_PER_GROUP);
 
     @Test
-    void keepsTheOrderOfJoiningHoweverOftenMembersComeAndGo() {
+    void keepsTheOrderOfJoiningHoweverOftenWorkersComeAndGo() {
         choosing.join("a", "b", "c", "d");
         choosing.disconnect("b");
         choosing.disconnect("c");
@@ -38,7 +38,7 @@ class RosterTest {
     }
 
     @Test
-    void countsOneMemberWithoutLookingAtOthers() {
+    void countsOneWorkerWithoutLookingAtOthers() {
         choosing.join("a", "b", "c");
         choosing.recipient("a").disconnect();
         choosing.disconnect("b");
@@ -51,9 +51,9 @@ class RosterTest {
     void staysTheSameWhenNothingChanges() {
         choosing.join("a", "b");
         Roster before = choosing.roster();
-        choosing.refresh(choosing.member("a"));
+        choosing.refresh(choosing.worker("a"));
         assertThat(choosing.roster()).isSameAs(before);
-        Candidate gone = choosing.member("b");
+        Candidate gone = choosing.worker("b");
         choosing.leave("b");
         choosing.refresh(gone);
         assertThat(turns()).as("who has left does not come back").isEqualTo("a");
@@ -63,17 +63,17 @@ class RosterTest {
     void hasAStampOfItsOwn() {
         choosing.join("a", "b");
         long stamp = choosing.roster().stamp();
-        Candidate a = choosing.member("a");
+        Candidate a = choosing.worker("a");
         choosing.renew(a, a.grant(), a.keys());
         assertThat(choosing.roster().stamp()).isNotEqualTo(stamp);
         Roster other = new StrategyFixture(StrategyName.RANDOM).join("a", "b").roster();
         assertThat(other.stamp()).isNotEqualTo(choosing.roster().stamp());
     }
 
-    /** If each change cost as much as there are members, this would take minutes. */
+    /** If each change cost as much as there are workers, this would take minutes. */
     @ParameterizedTest
     @EnumSource
-    void changesAsFastWithManyMembersAsWithFew(StrategyName name) {
+    void changesAsFastWithManyWorkersAsWithFew(StrategyName name) {
         StrategyFixture crowd = new StrategyFixture(name);
         assertTimeout(
                 Duration.ofSeconds(20),
@@ -92,7 +92,7 @@ class RosterTest {
         assertThat(crowd.roster().isEmpty()).isTrue();
     }
 
-    /** Whatever a reader sees is one roster: in order, each member once, all of them members. */
+    /** Whatever a reader sees is one roster: in order, each worker once, all of them workers. */
     @ParameterizedTest
     @EnumSource
     void isWholeForThoseWhoReadItWhileItChanges(StrategyName name) throws Exception {
@@ -136,8 +136,8 @@ class RosterTest {
         while (!over.get()) {
             Roster roster = crowd.roster();
             Message message = Messages.from(publisher, 1);
-            Candidate member = crowd.strategy.choose(roster, message, claim.reset(message));
-            if (member != null && roster.find(member.position(), 0) < 0) {
+            Candidate worker = crowd.strategy.choose(roster, message, claim.reset(message));
+            if (worker != null && roster.find(worker.position(), 0) < 0) {
                 throw new AssertionError("chose somebody who is not in the roster");
             }
             chosen.incrementAndGet();

@@ -11,7 +11,7 @@ class RoundRobinTest {
     private final StrategyFixture choosing = new StrategyFixture(StrategyName.ROUND_ROBIN);
 
     @Test
-    void givesEachPublisherEveryMemberInTurn() {
+    void givesEachPublisherEveryWorkerInTurn() {
         choosing.join("a", "b", "c");
         String first = choosing.next("p", 6);
         String second = choosing.next("q", 6);
@@ -20,7 +20,7 @@ class RoundRobinTest {
     }
 
     @Test
-    void beginsWithAnyMember() {
+    void beginsWithAnyWorker() {
         choosing.join("a", "b", "c");
         Set<String> firsts = new HashSet<>();
         for (int i = 0; i < 50; i++) {
@@ -52,7 +52,7 @@ class RoundRobinTest {
     }
 
     @Test
-    void goesOnBehindAMemberThatLeftWhileOthersCameAndWent() {
+    void goesOnBehindAWorkerThatLeftWhileOthersCameAndWent() {
         choosing.join("a", "b", "c", "d");
         startAt("b");
         choosing.leave("b");

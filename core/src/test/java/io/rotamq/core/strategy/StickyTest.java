@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.InitialPick;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.mqtt.Publish;
@@ -16,12 +16,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class StickyTest {
-    private StrategyFixture choosing = sticky(InitialPick.RANDOM, OfflineMembers.SKIP);
+    private StrategyFixture choosing = sticky(InitialPick.RANDOM, OfflineWorkers.SKIP);
 
     @ParameterizedTest
     @EnumSource
-    void keepsTheMemberThatAPublisherFirstGot(InitialPick pick) {
-        choosing = sticky(pick, OfflineMembers.SKIP).crowd(4);
+    void keepsTheWorkerThatAPublisherFirstGot(InitialPick pick) {
+        choosing = sticky(pick, OfflineWorkers.SKIP).crowd(4);
         String own = choosing.next("p");
         choosing.join("e", "f");
         for (int i = 0; i < 20; i++) {
@@ -31,19 +31,19 @@ class StickyTest {
 
     @ParameterizedTest
     @EnumSource
-    void givesPublishersDifferentMembers(InitialPick pick) {
-        choosing = sticky(pick, OfflineMembers.SKIP).crowd(4);
-        Set<String> members = new HashSet<>();
+    void givesPublishersDifferentWorkers(InitialPick pick) {
+        choosing = sticky(pick, OfflineWorkers.SKIP).crowd(4);
+        Set<String> workers = new HashSet<>();
         for (int i = 0; i < 100; i++) {
-            members.add(choosing.next("p" + i, "t/" + i));
+            workers.add(choosing.next("p" + i, "t/" + i));
         }
-        assertThat(members).hasSize(4);
+        assertThat(workers).hasSize(4);
     }
 
     @Test
     void picksByHashLikeTheStrategiesOfThatName() {
-        StrategyFixture byClient = sticky(InitialPick.HASH_CLIENTID, OfflineMembers.SKIP).crowd(50);
-        StrategyFixture byTopic = sticky(InitialPick.HASH_TOPIC, OfflineMembers.SKIP).crowd(50);
+        StrategyFixture byClient = sticky(InitialPick.HASH_CLIENTID, OfflineWorkers.SKIP).crowd(50);
+        StrategyFixture byTopic = sticky(InitialPick.HASH_TOPIC, OfflineWorkers.SKIP).crowd(50);
         StrategyFixture hashClient = new StrategyFixture(StrategyName.HASH_CLIENTID).crowd(50);
         StrategyFixture hashTopic = new StrategyFixture(StrategyName.HASH_TOPIC).crowd(50);
         for (int i = 0; i < 20; i++) {
@@ -53,20 +53,20 @@ class StickyTest {
     }
 
     @Test
-    void waitsForAMemberThatIsFullAndSaysForWhom() {
+    void waitsForAWorkerThatIsFullAndSaysForWhom() {
         choosing.join("a", "b");
         String own = choosing.next("p");
         choosing.fill(own);
         assertThat(choosing.next("p", 3)).isEqualTo("---");
-        assertThat(choosing.claim.awaited()).isSameAs(choosing.member(own));
+        assertThat(choosing.claim.awaited()).isSameAs(choosing.worker(own));
         assertThat(choosing.claim.result())
-                .isEqualTo(new DispatchResult.AwaitsOwner(choosing.member(own), List.of()));
+                .isEqualTo(new DispatchResult.AwaitsOwner(choosing.worker(own), List.of()));
         choosing.relieve(own);
         assertThat(choosing.next("p")).isEqualTo(own);
     }
 
     @Test
-    void takesAnotherForGoodWhenItsMemberIsLost() {
+    void takesAnotherForGoodWhenItsWorkerIsLost() {
         choosing.join("a", "b", "c");
         String own = choosing.next("p");
         choosing.disconnect(own);
@@ -109,8 +109,8 @@ class StickyTest {
     }
 
     @Test
-    void staysWithAMemberThatKeepsItsTurnWhileAway() {
-        choosing = sticky(InitialPick.RANDOM, OfflineMembers.KEEP).join("a", "b");
+    void staysWithAWorkerThatKeepsItsTurnWhileAway() {
+        choosing = sticky(InitialPick.RANDOM, OfflineWorkers.KEEP).join("a", "b");
         String own = choosing.next("p");
         choosing.recipient(own).persistent = true;
         choosing.disconnect(own);
@@ -135,7 +135,7 @@ class StickyTest {
         assertThat(choosing.strategy.hasAffinity()).isTrue();
     }
 
-    private static StrategyFixture sticky(InitialPick pick, OfflineMembers offline) {
+    private static StrategyFixture sticky(InitialPick pick, OfflineWorkers offline) {
         Choice choice = new Choice(StrategyName.STICKY, pick, RoutingKey.BY_CLIENT_ID);
         return new StrategyFixture(choice, offline);
     }

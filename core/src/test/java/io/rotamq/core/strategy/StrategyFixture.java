@@ -1,7 +1,7 @@
 package io.rotamq.core.strategy;
 
 import io.rotamq.core.port.GroupSettings.Choice;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Members and a strategy that is asked directly, without a group around them. */
+/** Workers and a strategy that is asked directly, without a group around them. */
 final class StrategyFixture {
     static final int PLENTY = 10_000_000;
 
@@ -18,26 +18,26 @@ final class StrategyFixture {
     final DispatchAttempt claim = new DispatchAttempt(Messages.of(1, 0), 7);
     private final boolean keeps;
     private final Map<String, FakeRecipient> recipients = new LinkedHashMap<>();
-    private final Map<String, Candidate> members = new LinkedHashMap<>();
+    private final Map<String, Candidate> workers = new LinkedHashMap<>();
     private final Map<String, Publisher> publishers = new LinkedHashMap<>();
     private volatile Roster roster = Roster.EMPTY;
     private long places;
     private long arrival;
 
     StrategyFixture(StrategyName strategy) {
-        this(Choice.of(strategy), OfflineMembers.SKIP);
+        this(Choice.of(strategy), OfflineWorkers.SKIP);
     }
 
-    StrategyFixture(Choice choice, OfflineMembers offline) {
+    StrategyFixture(Choice choice, OfflineWorkers offline) {
         strategy = Strategy.of(choice);
-        keeps = offline == OfflineMembers.KEEP;
+        keeps = offline == OfflineWorkers.KEEP;
     }
 
     Roster roster() {
         return roster;
     }
 
-    /** Members with room for everything. */
+    /** Workers with room for everything. */
     StrategyFixture join(String... names) {
         for (String name : names) {
             join(name, 1);
@@ -47,15 +47,15 @@ final class StrategyFixture {
 
     Candidate join(String name, int qos) {
         FakeRecipient recipient = new FakeRecipient(name, PLENTY);
-        Candidate member = new FakeMember(recipient, Grant.of(qos, false, false, 0, 1), keeps);
+        Candidate worker = new FakeWorker(recipient, Grant.of(qos, false, false, 0, 1), keeps);
         recipients.put(name, recipient);
-        members.put(name, member);
-        member.position(++places);
-        replace(roster.with(member));
-        return member;
+        workers.put(name, worker);
+        worker.position(++places);
+        replace(roster.with(worker));
+        return worker;
     }
 
-    /** So many members, named {@code m0} and on. */
+    /** So many workers, named {@code m0} and on. */
     StrategyFixture crowd(int size) {
         for (int i = 0; i < size; i++) {
             join("m" + i);
@@ -64,31 +64,31 @@ final class StrategyFixture {
     }
 
     void leave(String name) {
-        replace(roster.without(member(name)));
-        members.remove(name);
+        replace(roster.without(worker(name)));
+        workers.remove(name);
     }
 
     void disconnect(String name) {
         recipient(name).disconnect();
-        refresh(member(name));
+        refresh(worker(name));
     }
 
     void reconnect(String name) {
         recipient(name).reconnect(PLENTY);
-        refresh(member(name));
+        refresh(worker(name));
     }
 
-    void refresh(Candidate member) {
-        replace(roster.refreshed(member));
+    void refresh(Candidate worker) {
+        replace(roster.refreshed(worker));
     }
 
     void refresh() {
         replace(roster.refreshed());
     }
 
-    void renew(Candidate member, Grant grant, KeyFilter keys) {
-        member.grant(grant);
-        member.keys(keys);
+    void renew(Candidate worker, Grant grant, KeyFilter keys) {
+        worker.grant(grant);
+        worker.keys(keys);
         replace(roster.restamped());
     }
 
@@ -110,19 +110,19 @@ final class StrategyFixture {
         return Objects.requireNonNull(recipients.get(name));
     }
 
-    Candidate member(String name) {
-        return Objects.requireNonNull(members.get(name));
+    Candidate worker(String name) {
+        return Objects.requireNonNull(workers.get(name));
     }
 
     Iterable<String> names() {
-        return members.keySet();
+        return workers.keySet();
     }
 
     Publisher publisher(String clientId) {
         return publishers.computeIfAbsent(clientId, Publisher::new);
     }
 
-    /** The member that gets the publisher's next message; {@code -} for nobody. */
+    /** The worker that gets the publisher's next message; {@code -} for nobody. */
     String next(String publisher) {
         return next(publisher, "t");
     }
@@ -131,7 +131,7 @@ final class StrategyFixture {
         return next(message(1, publisher, topic, Publish.NO_PROPERTIES));
     }
 
-    /** The members that get the publisher's next messages. */
+    /** The workers that get the publisher's next messages. */
     String next(String publisher, int times) {
         StringBuilder names = new StringBuilder();
         for (int i = 0; i < times; i++) {
@@ -145,8 +145,8 @@ final class StrategyFixture {
         return name(chosen);
     }
 
-    private static String name(@Nullable Candidate member) {
-        return member == null ? "-" : member.recipient().clientId();
+    private static String name(@Nullable Candidate worker) {
+        return worker == null ? "-" : worker.recipient().clientId();
     }
 
     Message message(int qos, String publisher, String topic, byte[] properties) {
@@ -163,10 +163,10 @@ final class StrategyFixture {
         return new Message(publish, publisher(publisher), arrival++, 0);
     }
 
-    private static final class FakeMember extends Candidate {
+    private static final class FakeWorker extends Candidate {
         private final boolean keeps;
 
-        FakeMember(Recipient recipient, Grant grant, boolean keeps) {
+        FakeWorker(Recipient recipient, Grant grant, boolean keeps) {
             super(recipient, grant);
             this.keeps = keeps;
         }

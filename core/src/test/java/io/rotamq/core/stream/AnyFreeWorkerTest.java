@@ -117,14 +117,14 @@ class AnyFreeWorkerTest {
         world.publish(1, "first", "second");
         world.publish(150_000, "noisy");
         world.publish(1, "quiet");
-        world.consumer("w", 1);
+        world.worker("w", 1);
         assertThat(world.status().jobs().runnable()).isEqualTo(3);
 
         world.pass(1_000);
         assertThat(world.status().jobs().runnable()).isEqualTo(4);
 
         world.crash();
-        assertThat(world.consumer("w", 4).keys()).contains("quiet");
+        assertThat(world.worker("w", 4).keys()).contains("quiet");
     }
 
     @Test
@@ -158,14 +158,14 @@ class AnyFreeWorkerTest {
     @Test
     void aWorkerThatReturnsAJobAndReconnectsLeavesItToAnIdleOne() {
         declare(PATIENT);
-        StreamClient healthy = world.consumer("healthy", 1).work();
+        StreamClient healthy = world.worker("healthy", 1).work();
         world.publish(1, "a");
-        StreamClient paused = world.consumer("paused", 1);
+        StreamClient paused = world.worker("paused", 1);
         world.publish(3, "a");
 
         paused.reject(paused.unanswered.getFirst(), "return 1s");
         paused.kill();
-        StreamClient resumed = world.consumer("paused", 1);
+        StreamClient resumed = world.worker("paused", 1);
         world.pass(2_000);
 
         assertThat(resumed.payloads()).doesNotContain(paused.payloads().getFirst());
@@ -272,8 +272,8 @@ class AnyFreeWorkerTest {
     @Test
     void aKeyThatTwoFiltersMatchGoesToAFreeWorkerOfEither() {
         declare(PATIENT);
-        StreamClient europe = world.consumer("europe", 2, "key-filter", "eu-*");
-        StreamClient pumps = world.consumer("pumps", 2, "key-filter", "*-pump?");
+        StreamClient europe = world.worker("europe", 2, "key-filter", "eu-*");
+        StreamClient pumps = world.worker("pumps", 2, "key-filter", "*-pump?");
         world.pass(200);
 
         world.publish(1, "eu-pump1", "eu-pump2", "eu-pump3", "eu-pump4", "eu-valve");

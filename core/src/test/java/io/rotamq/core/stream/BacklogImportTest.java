@@ -47,16 +47,16 @@ class BacklogImportTest {
                                 strategy,
                                 GroupSettings.InitialPick.RANDOM,
                                 new RoutingKey.TopicLevel(2)),
-                        GroupSettings.OfflineMembers.SKIP,
+                        GroupSettings.OfflineWorkers.SKIP,
                         GroupSettings.BacklogLimits.DEFAULTS,
                         100,
                         GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
         world.rules = (_, _) -> settings;
         nodes().forEach(each -> each.regroup(world.rules));
-        StreamClient member = world.connect("old", 1, 3_600);
-        member.subscribe(StreamWorld.GROUP, 1);
+        StreamClient worker = world.connect("old", 1, 3_600);
+        worker.subscribe(StreamWorld.GROUP, 1);
         world.pass(1_000);
-        member.kill();
+        worker.kill();
         world.pass(500);
     }
 
@@ -191,7 +191,7 @@ class BacklogImportTest {
     @EnumSource(names = {"HASH_TOPIC", "KEY_SHARED"})
     void aJobThatItsWorkerReturnsStaysAheadOfItsKey(StrategyName strategy) {
         start(new StreamWorld(), strategy);
-        StreamClient hanging = world.consumer("hanging", 1);
+        StreamClient hanging = world.worker("hanging", 1);
         world.publish(5, "k");
 
         requestConversion();

@@ -147,13 +147,13 @@ class ClusterCatalogTest {
         client.unsubscribe();
         world.pass(500);
         assertThat(client.granted()).isEqualTo(ReasonCode.GRANTED_QOS_1);
-        assertThat(world.status().consumers()).isEmpty();
+        assertThat(world.status().workers()).isEmpty();
     }
 
     @Test
     void refusesAClientsStartOutOfRange() {
         world.declare(stream("orders", "orders/#"));
-        StreamClient client = world.consumer("a", 10, "start", "7");
+        StreamClient client = world.worker("a", 10, "start", "7");
         world.pass(500);
         assertThat(client.granted()).isEqualTo(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR);
         assertThat(world.streamStatus().subscriptions()).isEmpty();

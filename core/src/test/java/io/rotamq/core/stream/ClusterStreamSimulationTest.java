@@ -67,7 +67,7 @@ class ClusterStreamSimulationTest {
         private final boolean moves;
         private final RowWriter rows;
         private final List<StreamClient> publishers = new ArrayList<>();
-        private final List<StreamClient> consumers = new ArrayList<>();
+        private final List<StreamClient> workers = new ArrayList<>();
         private final Map<String, String> places = new HashMap<>();
 
         /** The step at which each payload was first delivered, and first acknowledged. */
@@ -137,7 +137,7 @@ class ClusterStreamSimulationTest {
 
         private boolean drain() {
             for (int round = 0; round < 10; round++) {
-                open(consumers)
+                open(workers)
                         .forEach(
                                 each ->
                                         List.copyOf(each.unanswered)
@@ -145,7 +145,7 @@ class ClusterStreamSimulationTest {
                 world.settle();
             }
             SubscriptionStatus status = world.status();
-            if (status.consumers().isEmpty()) {
+            if (status.workers().isEmpty()) {
                 join();
             }
             return status.lag() == 0 && status.partitions().size() == partitions;
@@ -162,11 +162,11 @@ class ClusterStreamSimulationTest {
             } else if (lot < 860) {
                 publish();
             } else if (lot < 900) {
-                open(consumers).stream()
+                open(workers).stream()
                         .filter(each -> !each.unreceived.isEmpty())
                         .forEach(StreamClient::confirmReceipt);
             } else if (lot < 970) {
-                open(consumers).stream()
+                open(workers).stream()
                         .filter(each -> !each.unanswered.isEmpty() && random.nextInt(3) == 0)
                         .findFirst()
                         .ifPresent(
@@ -228,20 +228,20 @@ class ClusterStreamSimulationTest {
 
         /** Subscribes those that are connected by now, and connects another. */
         private void join() {
-            open(consumers).stream()
+            open(workers).stream()
                     .filter(each -> each.connected)
                     .forEach(each -> each.subscribe(StreamWorld.GROUP, 1));
-            if (open(consumers).size() < 5) {
-                StreamClient client = world.open("c" + consumers.size(), 1 + random.nextInt(8), 0);
+            if (open(workers).size() < 5) {
+                StreamClient client = world.open("c" + workers.size(), 1 + random.nextInt(8), 0);
                 client.observer = seen -> check(client, seen);
                 client.explicit = random.nextBoolean();
-                consumers.add(client);
+                workers.add(client);
             }
         }
 
         private void leave() {
             List<StreamClient> subscribed =
-                    open(consumers).stream().filter(each -> !each.subacks.isEmpty()).toList();
+                    open(workers).stream().filter(each -> !each.subacks.isEmpty()).toList();
             if (!subscribed.isEmpty() && random.nextBoolean()) {
                 pick(subscribed).unsubscribe();
             } else if (!subscribed.isEmpty()) {
@@ -273,8 +273,8 @@ class ClusterStreamSimulationTest {
                             || !acknowledged.containsKey(seen.payload()),
                     "delivered again after its acknowledgement",
                     seen);
-            for (StreamClient other : open(consumers)) {
-                // A consumer on an unreachable node counts as gone, though it may still be working.
+            for (StreamClient other : open(workers)) {
+                // A worker on an unreachable node counts as gone, though it may still be working.
                 boolean visible = faults != Faults.PARTITIONS || other.node == receiver.node;
                 require(
                         !visible
@@ -286,14 +286,14 @@ class ClusterStreamSimulationTest {
             }
         }
 
-        private boolean conflicts(Seen held, Seen next, boolean sameConsumer) {
+        private boolean conflicts(Seen held, Seen next, boolean sameWorker) {
             return switch (type) {
                 case SHARED ->
                         faults == Faults.BROKEN_LINKS
                                 && !moves
                                 && held.payload().equals(next.payload());
                 case KEY_SHARED -> held.key().equals(next.key());
-                case EXCLUSIVE, FAILOVER -> !sameConsumer && held.partition() == next.partition();
+                case EXCLUSIVE, FAILOVER -> !sameWorker && held.partition() == next.partition();
             };
         }
 

@@ -74,7 +74,7 @@ class ClusterStreamsTest {
     void aNewLeaderWaitsOnlyForTheKeysThatAreStillInFlight() {
         world.declare(SubscriptionType.KEY_SHARED, 3);
         StreamClient worker =
-                world.consumer("a", 10)
+                world.worker("a", 10)
                         .work(seen -> seen.key().equals("held") ? Answer.NONE : Answer.ACK);
         world.publish(2, "held");
 
@@ -87,9 +87,9 @@ class ClusterStreamsTest {
     }
 
     @Test
-    void disconnectsAConsumerThatHangsThroughAChangeOfLeader() {
+    void disconnectsAWorkerThatHangsThroughAChangeOfLeader() {
         world.declare(SubscriptionType.FAILOVER, 1);
-        StreamClient hung = world.consumer("a", 1);
+        StreamClient hung = world.worker("a", 1);
         StreamClient standby = world.worker("b");
         world.publish(2, "k");
         world.electEverywhere("n3");
@@ -101,7 +101,7 @@ class ClusterStreamsTest {
     }
 
     @Test
-    void keepsAConsumerThatAnswersOnlyOtherLeaders() {
+    void keepsAWorkerThatAnswersOnlyOtherLeaders() {
         world.declare(SubscriptionType.KEY_SHARED, 3);
         StreamClient worker = world.worker("a");
         world.publish(1, keys(30));
@@ -127,7 +127,7 @@ class ClusterStreamsTest {
     @Test
     void anOrderlyChangeOfLeaderRepeatsNothing() {
         world.declare(SubscriptionType.SHARED, 3);
-        StreamClient worker = world.consumer("a", 10);
+        StreamClient worker = world.worker("a", 10);
         world.publish(2, keys(30));
         IntStream.range(0, 3).forEach(slot -> world.slots.transfer(slot, "n2"));
         world.pass(300);
@@ -138,11 +138,11 @@ class ClusterStreamsTest {
     }
 
     @Test
-    void aSlowConsumerServesAllLeadersInTurn() {
+    void aSlowWorkerServesAllLeadersInTurn() {
         world.declare(SubscriptionType.SHARED, 3);
         world.publish(5, keys(30));
         StreamClient slow =
-                world.consumer("a", 1)
+                world.worker("a", 1)
                         .work(seen -> world.now - seen.time() >= 3_000 ? Answer.ACK : Answer.NONE);
         world.await(() -> slow.seen.size() == 9);
         assertThat(
@@ -159,25 +159,25 @@ class ClusterStreamsTest {
     void failoverKeepsItsAssignmentWhenLeadersChange() {
         world.declare(SubscriptionType.FAILOVER, 8);
         List.of("a", "b", "c", "d").stream().map(world::worker).toList().get(1).kill();
-        List<String> before = activeConsumers();
+        List<String> before = activeWorkers();
         world.kill("n2");
         world.start("n2");
         world.pass(2_000);
         world.electEverywhere("n2");
         world.pass(500);
-        assertThat(activeConsumers()).hasSize(8).isEqualTo(before);
+        assertThat(activeWorkers()).hasSize(8).isEqualTo(before);
     }
 
-    private List<String> activeConsumers() {
+    private List<String> activeWorkers() {
         return world.status().partitions().stream()
-                .map(SubscriptionStatus.Progress::activeConsumer)
+                .map(SubscriptionStatus.Progress::activeWorker)
                 .toList();
     }
 
     @Test
     void aCrashOfAllNodesRepeatsOnlyUnacknowledgedMessages() {
         world.declare(SubscriptionType.SHARED, 3);
-        world.consumer("a", 100).work(seen -> seen.sequence() % 3 == 0 ? Answer.NONE : Answer.ACK);
+        world.worker("a", 100).work(seen -> seen.sequence() % 3 == 0 ? Answer.NONE : Answer.ACK);
         world.publish(9, keys(20));
         world.pass(1_000);
         world.crash();
@@ -192,7 +192,7 @@ class ClusterStreamsTest {
         world.declare(SubscriptionType.KEY_SHARED, 3);
         world.publish(1, "k");
         world.pass(200);
-        StreamClient worker = world.at("n3").consumer("b", 10);
+        StreamClient worker = world.at("n3").worker("b", 10);
         world.pass(1_000);
         assertThat(worker.seen).as("one at a time, by the subscription's type").hasSize(1);
         worker.work();

@@ -24,7 +24,7 @@ class CorrectedChangeTest {
     @ValueSource(booleans = {false, true})
     void aMistypedFilterIsUndoneAtOnceAndItsWorkersStay(boolean cluster) {
         declare(cluster);
-        StreamClient worker = world.consumer("w", 32).work(_ -> Answer.NONE);
+        StreamClient worker = world.worker("w", 32).work(_ -> Answer.NONE);
         world.publish(1, "a");
         ChangingGroup.change(world, "order/#", new RoutingKey.TopicLevel(2), 2);
         ChangingGroup.change(world, "odrers/#", new RoutingKey.TopicLevel(2), 2);

@@ -33,7 +33,7 @@ class DeadLetterQueueTest {
         world = cluster ? new StreamCluster() : world;
         configure();
         world.change(catalog -> catalog.withDeadLetters("billing", TOPIC));
-        StreamClient worker = world.consumer("w", 10);
+        StreamClient worker = world.worker("w", 10);
         world.pass(1_000);
         worker.work(_ -> Answer.REJECT);
         world.publish(jobs, "k");
@@ -52,7 +52,7 @@ class DeadLetterQueueTest {
                 new GroupSettings(
                         "test",
                         base.choice(),
-                        base.offlineMembers(),
+                        base.offlineWorkers(),
                         base.backlog(),
                         100,
                         base.options()
@@ -149,7 +149,7 @@ class DeadLetterQueueTest {
     }
 
     @Test
-    void lettersAreKeptWhileTheGroupHasNoMember() {
+    void lettersAreKeptWhileTheGroupHasNoWorker() {
         giveUp(false, 2).kill();
 
         assertThatThrownBy(() -> ask(Action.REDRIVE)).hasMessageContaining("has no worker");

@@ -134,7 +134,7 @@ class DeadLetterStoreTest {
     @Test
     void aPlainGroupThatEndsStoresItsDeadJobOnANearlyFullDisk() {
         world.node.deadLetterStore().enable(1 << 20);
-        StreamClient worker = world.consumer("w", 10);
+        StreamClient worker = world.worker("w", 10);
         world.publish(1, "k");
         world.store.setFreeBytes(0);
 
@@ -150,7 +150,7 @@ class DeadLetterStoreTest {
     void aPlainGroupThatEndsKeepsItsDeadJobUntilTheStreamTakesIt() {
         world.node.deadLetterStore().enable(1 << 20);
         world.change(DefaultDeadLetters::addTo);
-        StreamClient worker = world.consumer("w", 10);
+        StreamClient worker = world.worker("w", 10);
         world.publish(1, "k");
         world.logs.values().forEach(log -> log.fail("no space"));
 
@@ -195,7 +195,7 @@ class DeadLetterStoreTest {
 
     @Test
     void aResultThatIsNotUnderstoodIsARetry() {
-        StreamClient worker = world.consumer("w", 10);
+        StreamClient worker = world.worker("w", 10);
         world.publish(1, "k");
 
         for (String result : List.of("deda", "done", "retry soon")) {

@@ -218,7 +218,7 @@ class DeduplicateTest {
                                         StreamWorld.policy(0, 1)))
                         .with(both));
         world.change(catalog -> catalog.with(catalog.get("orders-dead").with(both)));
-        StreamClient worker = world.consumer("worker", 1).work(_ -> StreamClient.Answer.REJECT);
+        StreamClient worker = world.worker("worker", 1).work(_ -> StreamClient.Answer.REJECT);
         device.publish("orders/a", "{\"id\":1,\"seq\":1}", 1, -1);
         world.pass(500);
 

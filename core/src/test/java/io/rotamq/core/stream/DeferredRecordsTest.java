@@ -26,9 +26,9 @@ class DeferredRecordsTest {
     private StreamWorld world = new StreamWorld();
 
     @Test
-    void aSlowMemberDelaysOnlyItsOwnKeys() {
+    void aSlowWorkerDelaysOnlyItsOwnKeys() {
         world.declare(SubscriptionType.KEY_SHARED, 1, StreamWorld.policy(0, 0));
-        StreamClient slow = world.consumer("slow", 32);
+        StreamClient slow = world.worker("slow", 32);
         StreamClient fast = world.worker("fast");
 
         world.publish(1, StreamWorld.keys(110_000));
@@ -53,7 +53,7 @@ class DeferredRecordsTest {
         world.publish(
                 1, IntStream.range(0, jobs).mapToObj(i -> "k" + i / 600).toArray(String[]::new));
 
-        world.consumer("w", 100).work(seen -> finish(seen, "in order"));
+        world.worker("w", 100).work(seen -> finish(seen, "in order"));
 
         assertThat(world.status().lag()).isZero();
         assertThat(world.logs.values().stream().mapToLong(MemoryLog::recordsRead).sum())
@@ -91,7 +91,7 @@ class DeferredRecordsTest {
             }
             int i = random.nextInt(workers.length);
             if (workers[i] == null || workers[i].isClosed()) {
-                workers[i] = world.consumer("w" + i, 1 + random.nextInt(32));
+                workers[i] = world.worker("w" + i, 1 + random.nextInt(32));
                 workers[i].work(
                         seen ->
                                 budgets[i] > 0 && budgets[i]-- > 0
@@ -105,7 +105,7 @@ class DeferredRecordsTest {
             world.pass(100);
         }
         Arrays.fill(budgets, Integer.MAX_VALUE);
-        world.consumer("last", 32).work(seen -> finish(seen, name));
+        world.worker("last", 32).work(seen -> finish(seen, name));
 
         assertThat(world.status().lag()).as(name).isZero();
         assertThat(next.values().stream().mapToInt(Integer::intValue).sum())

@@ -341,12 +341,12 @@ class DelayedPublishTest {
         rig.declare(1, null, GateRig.numbers(HOUR, OnGap.STOP, 1));
         publish("orders/k", "{\"seq\":2}");
         StreamClient subscriber = subscriber("orders/#");
-        StreamClient member = subscriber("$share/audit/orders/#");
+        StreamClient worker = subscriber("$share/audit/orders/#");
         publisher.publish("$delayed/1/orders/k", "{\"seq\":3}", 1, -1, true, Publish.NO_PROPERTIES);
         world.pass(5_000);
         assertThat(rig.figure(GateFigure.REFUSED)).isGreaterThan(2);
         assertThat(subscriber.payloads()).containsExactly("{\"seq\":3}");
-        assertThat(member.payloads()).containsExactly("{\"seq\":3}");
+        assertThat(worker.payloads()).containsExactly("{\"seq\":3}");
 
         publisher.publish("orders/k", "newer", 1, -1, true, Publish.NO_PROPERTIES);
         rig.skip(0, "k");
@@ -367,7 +367,7 @@ class DelayedPublishTest {
                 new GroupSettings(
                         "test",
                         base.choice(),
-                        base.offlineMembers(),
+                        base.offlineWorkers(),
                         new GroupSettings.BacklogLimits(
                                 overflow,
                                 50,

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Consumers on three nodes race for an exclusive durable group. */
+/** Workers on three nodes race for an exclusive durable group. */
 class ExclusiveRaceTest {
     static IntStream seeds() {
         return IntStream.range(0, 20);
@@ -64,7 +64,7 @@ class ExclusiveRaceTest {
         StreamCluster world = new StreamCluster();
         world.declare(SubscriptionType.EXCLUSIVE, 3);
         world.publish(2, StreamWorld.keys(5));
-        StreamClient first = world.at("n1").consumer("first", 10);
+        StreamClient first = world.at("n1").worker("first", 10);
         StreamClient next = world.at("n2").connect("next", 10, 0).work();
 
         first.unsubscribe();

@@ -169,10 +169,10 @@ class ExplicitSettlementTest {
 
         assertThat(world.status().jobs().running())
                 .hasSize(2)
-                .allMatch(each -> each.age() > 60_000 && each.consumer().equals("a"));
-        assertThat(world.status().jobs().consumers())
+                .allMatch(each -> each.age() > 60_000 && each.worker().equals("a"));
+        assertThat(world.status().jobs().workerJobs())
                 .singleElement()
-                .matches(JobStatus.ConsumerJobs::explicit);
+                .matches(JobStatus.WorkerJobs::explicit);
         assertThat(a.seen).hasSize(2);
         world.pass(1_500);
         assertThat(a.isClosed()).isTrue();
@@ -222,7 +222,7 @@ class ExplicitSettlementTest {
     }
 
     @Test
-    void aLeavingMemberStillSettlesAndTheRestReturnsUncharged() {
+    void aLeavingWorkerStillSettlesAndTheRestReturnsUncharged() {
         world.declare(SubscriptionType.KEY_SHARED, 1, StreamWorld.policy(0, 1));
         StreamClient a = explicit("a", 3);
         world.publish(1, "k0", "k1");
@@ -256,7 +256,7 @@ class ExplicitSettlementTest {
     }
 
     @Test
-    void theOptionsApplyToEveryMemberAndSurviveARestart() {
+    void theOptionsApplyToEveryWorkerAndSurviveARestart() {
         world.declare(
                 SubscriptionType.SHARED,
                 1,
@@ -264,7 +264,7 @@ class ExplicitSettlementTest {
                         .with(GroupOption.MAX_INFLIGHT, 50)
                         .with(GroupOption.SETTLE, Settle.EXPLICIT));
         world.crash();
-        StreamClient a = world.consumer("a", 1_000);
+        StreamClient a = world.worker("a", 1_000);
         a.explicit = true;
 
         world.publish(200, "k");

@@ -68,7 +68,7 @@ class GroupChangeTest {
         world.crash();
 
         StreamClient worker =
-                world.consumer("w", 32)
+                world.worker("w", 32)
                         .work(seen -> seen.payload().equals("b:1") ? Answer.NONE : Answer.ACK);
         world.pass(2_000);
         assertThat(worker.payloads()).containsExactlyInAnyOrder("a:0", "a:1", "b:0", "b:1");
@@ -240,7 +240,7 @@ class GroupChangeTest {
     @Test
     void keepsItsDeadLettersAndRedrivesThoseThatTheFilterMatches() {
         declare(false);
-        world.consumer("w", 32).work(_ -> Answer.REJECT);
+        world.worker("w", 32).work(_ -> Answer.REJECT);
         world.publish(1, "a", "b");
         world.pass(500);
         change("orders/a", RoutingKey.BY_TOPIC, 1);
@@ -268,7 +268,7 @@ class GroupChangeTest {
     void runsAJobThatIsRedrivenDuringTheChangeAfterIt() {
         declare(false);
         StreamClient worker =
-                world.consumer("w", 32)
+                world.worker("w", 32)
                         .work(seen -> seen.key().equals("a") ? Answer.REJECT : Answer.NONE);
         world.publish(1, "a", "b");
         change("orders/#", RoutingKey.BY_TOPIC, 1);

@@ -89,7 +89,7 @@ class GroupReplayTest {
                 KEEPING.with(GroupOption.RETRY_DELAY, 20_000L)
                         .with(GroupOption.MAX_RETRY_DELAY, 20_000L));
         StreamClient worker =
-                world.consumer("a", 32)
+                world.worker("a", 32)
                         .work(
                                 job ->
                                         job.key().startsWith("bad") && job.attempt() == 1
@@ -119,7 +119,7 @@ class GroupReplayTest {
     void aKeyWaitsForItsRunningJobWhileTheOthersGoOn() {
         declare(SubscriptionType.KEY_SHARED, 1, KEEPING);
         StreamClient worker =
-                world.consumer("a", 32)
+                world.worker("a", 32)
                         .work(job -> job.payload().equals("slow:1") ? Answer.NONE : Answer.ACK);
         publish(2, "slow", "quick");
         worker.seen.clear();
@@ -164,7 +164,7 @@ class GroupReplayTest {
     void aSeekCountsTheUnfinishedJobsThatItPassesAndDoesNotCallThemDone() {
         declare(SubscriptionType.KEY_SHARED, 1, KEEPING);
         StreamClient worker =
-                world.consumer("a", 32)
+                world.worker("a", 32)
                         .work(job -> job.key().equals("bad") ? Answer.REJECT : Answer.ACK);
         publish(2, "bad", "good");
         worker.kill();

@@ -17,7 +17,7 @@ class HandedOverJobsTest {
     private StreamClient busyWorker(SubscriptionType type, long ackTimeout) {
         world.declare(type, 1, StreamWorld.policy(ackTimeout, 5));
         moveLeadersTo("n1");
-        StreamClient worker = world.at("n3").consumer("a", 1);
+        StreamClient worker = world.at("n3").worker("a", 1);
         world.publish(2, "k");
         assertThat(worker.payloads()).containsExactly("k:0");
         return worker;

@@ -60,7 +60,7 @@ class IdleWorkersTest {
 
         parallel.kill();
         stateConcurrency(1);
-        world.consumer("slow", 32);
+        world.worker("slow", 32);
         world.publish(1, KEYS);
         world.pass(15_000);
         assertThat(idleSeconds()).isPositive();
@@ -78,8 +78,8 @@ class IdleWorkersTest {
 
     @Test
     void aWorkerWhoseFiltersExcludeTheKeysIsNotIdleBesideThem() {
-        world.consumer("slow", 1);
-        world.consumer("other", 1, "key-filter", "elsewhere-*");
+        world.worker("slow", 1);
+        world.worker("other", 1, "key-filter", "elsewhere-*");
         world.publish(1, KEYS);
         world.pass(20_000);
 
@@ -165,7 +165,7 @@ class IdleWorkersTest {
 
     /** It answers nothing, while the other finishes its share of the keys at once. */
     private StreamClient oneSlowWorker(int window) {
-        StreamClient slow = world.consumer("slow", window);
+        StreamClient slow = world.worker("slow", window);
         world.worker("quick");
         world.pass(500);
         world.publish(1, KEYS);
@@ -174,7 +174,7 @@ class IdleWorkersTest {
     }
 
     private List<StreamClient> workers(int count, int window) {
-        return IntStream.range(0, count).mapToObj(i -> world.consumer("w" + i, window)).toList();
+        return IntStream.range(0, count).mapToObj(i -> world.worker("w" + i, window)).toList();
     }
 
     private void stateConcurrency(int jobs) {

@@ -32,7 +32,7 @@ class JobDeadlineTest {
     @EnumSource
     void timeBehindEarlierJobsDoesNotCount(SubscriptionType type) {
         world.declare(type, 4, StreamWorld.policy(1_000, 3));
-        StreamClient a = world.consumer("a", 32);
+        StreamClient a = world.worker("a", 32);
         world.publish(1, StreamWorld.keys(100));
         for (int i = 0; i < 100; i++) {
             world.pass(400);
@@ -48,7 +48,7 @@ class JobDeadlineTest {
     @Test
     void aJobAnsweredWithinAMillisecondHasAKnownTime() {
         world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(1_000, 3));
-        StreamClient a = world.consumer("a", 32);
+        StreamClient a = world.worker("a", 32);
         a.work(_ -> Answer.ACK);
         assertThat(world.status().jobs().jobTimeMicros()).isZero();
 
@@ -68,7 +68,7 @@ class JobDeadlineTest {
         StreamClient a = null;
         for (int second = 0; second < 12; second++) {
             if (a == null || a.isClosed()) {
-                a = world.consumer("a", 32);
+                a = world.worker("a", 32);
                 a.work(
                         seen ->
                                 seen.key().equals("good") && done.add(seen.payload())
@@ -85,7 +85,7 @@ class JobDeadlineTest {
     @EnumSource
     void aHungWorkerCostsOnlyItsOldestJobAnAttempt(SubscriptionType type) {
         world.declare(type, 1, StreamWorld.policy(1_000, 1));
-        StreamClient hung = world.consumer("a", 10);
+        StreamClient hung = world.worker("a", 10);
         world.publish(1, StreamWorld.keys(20));
         world.pass(2_500);
         assertThat(hung.isClosed()).isTrue();
@@ -107,7 +107,7 @@ class JobDeadlineTest {
                         .with(new RetryPolicy(1_000, 0, 60_000, null))
                         .with(GroupOption.RETRY_DELAY, 5_000L));
         StreamClient a =
-                world.consumer("a", 10)
+                world.worker("a", 10)
                         .work(seen -> seen.payload().equals("slow:0") ? Answer.NONE : Answer.ACK);
         world.publish(1, "slow", "other");
         world.pass(2_000);
@@ -125,7 +125,7 @@ class JobDeadlineTest {
     @Test
     void aJobThatTimedOutCanBeAcknowledgedWhileItWaitsForCredit() {
         world.declare(SubscriptionType.KEY_SHARED, 1, StreamWorld.policy(1_000, 3));
-        StreamClient a = world.consumer("a", 2);
+        StreamClient a = world.worker("a", 2);
         world.publish(1, "slow", "quick", "next");
         world.pass(600);
         a.answer(a.seen.get(1), true);
@@ -152,7 +152,7 @@ class JobDeadlineTest {
                         new Retention(2_000, 0, 0, false),
                         StreamWorld.subscription("billing", type, slowRetry)));
         StreamClient a =
-                world.consumer("a", 10)
+                world.worker("a", 10)
                         .work(seen -> seen.sequence() == 0 ? Answer.REJECT : Answer.ACK);
         world.publish(1, "k");
         world.pass(5_000);
@@ -173,7 +173,7 @@ class JobDeadlineTest {
                         .with(GroupOption.RETRY_DELAY, 40_000L)
                         .with(GroupOption.ON_REJECT, OnReject.REDELIVER));
         StreamClient a =
-                world.consumer("a", 10)
+                world.worker("a", 10)
                         .work(seen -> seen.sequence() == 0 ? Answer.REJECT : Answer.ACK);
         world.connect("p", 1, 0).publish("orders/k", world.next("k"), 1, 2);
         world.pass(300);
@@ -198,7 +198,7 @@ class JobDeadlineTest {
     @Test
     void timeInWhichTheBrokerDoesNotReadAWorkerDoesNotCount() {
         world.declare(SubscriptionType.KEY_SHARED, 1, StreamWorld.policy(1_000, 1));
-        StreamClient a = world.consumer("a", 10);
+        StreamClient a = world.worker("a", 10);
         world.publish(1, "k");
         a.unread = true;
         world.pass(10_000);
@@ -211,13 +211,13 @@ class JobDeadlineTest {
     }
 
     @Test
-    void aLoneWorkerKeepsItsPrefetchedJobsDespiteAnOfflineMember() {
+    void aLoneWorkerKeepsItsPrefetchedJobsDespiteAnOfflineWorker() {
         world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(1_000, 3));
         StreamClient offline = world.connect("offline", 1, 3_600);
         offline.subscribe(StreamWorld.GROUP, 1);
         world.pass(300);
         offline.kill();
-        StreamClient a = world.consumer("a", 20);
+        StreamClient a = world.worker("a", 20);
         world.pass(300);
         world.publish(5, "k");
 

@@ -56,7 +56,7 @@ class JobHistoryTest {
         world.publish(1, "k");
         long begun = world.wall();
         for (int attempt = 1; attempt <= 9; attempt++) {
-            StreamClient worker = world.consumer("w" + attempt, 1);
+            StreamClient worker = world.worker("w" + attempt, 1);
             Seen job = next(worker);
             worker.unsubscribe();
             worker.reject(job, error("error " + attempt));
@@ -87,7 +87,7 @@ class JobHistoryTest {
     void everyKindOfFailureHasItsCause() {
         world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(1_000, 5));
         world.publish(1, "k");
-        StreamClient plain = world.consumer("plain", 1);
+        StreamClient plain = world.worker("plain", 1);
         plain.reject(next(plain), Details.reason("a Reason String"));
         next(plain);
         plain.kill();
@@ -112,7 +112,7 @@ class JobHistoryTest {
     void anErrorIsCutBetweenCharactersAndLosesItsControlCharacters() {
         world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(0, 1));
         world.publish(1, "k");
-        StreamClient worker = world.consumer("w", 1);
+        StreamClient worker = world.worker("w", 1);
 
         worker.reject(next(worker), error("a\n\033[1m" + "😀".repeat(10_000)));
         world.pass(500);
@@ -128,14 +128,14 @@ class JobHistoryTest {
                 new GroupSettings(
                         "test",
                         base.choice(),
-                        base.offlineMembers(),
+                        base.offlineWorkers(),
                         base.backlog(),
                         100,
                         StreamWorld.policy(0, 2));
         world.node.regroup((_, _) -> settings);
         StreamClient reader = world.connect("reader", 10, 0).work();
         reader.subscribe("dead/#", 1);
-        StreamClient worker = world.consumer("w", 1);
+        StreamClient worker = world.worker("w", 1);
         world.publish(1, "k");
 
         worker.reject(next(worker), error("first"));
@@ -149,14 +149,14 @@ class JobHistoryTest {
     @Test
     void aJobHasItsIdTimeAndPublisherOnlyForAWorkerThatAsks() {
         world.declare(SubscriptionType.SHARED, 1);
-        StreamClient silent = world.consumer("silent", 1);
+        StreamClient silent = world.worker("silent", 1);
         long before = world.wall();
         world.publish(1, "k");
         assertThat(added(next(silent)))
                 .containsOnlyKeys("stream", "partition", "offset", "key", "attempt", "stream-id");
         silent.kill();
 
-        Map<String, String> job = added(next(world.consumer("asking", 1, DETAILS)));
+        Map<String, String> job = added(next(world.worker("asking", 1, DETAILS)));
 
         assertThat(job).containsEntry("job-id", id(0)).containsEntry("publisher", "publisher");
         assertThat(job.get("time")).matches("2023-11-14T..:..:..\\.[0-9]{3}Z");
@@ -179,7 +179,7 @@ class JobHistoryTest {
     @Test
     void aRedrivenJobKeepsItsIdTimeAndPublisherAndTellsItsRedrivesApart() {
         world.declare(SubscriptionType.KEY_SHARED, 1);
-        StreamClient worker = world.consumer("w", 1, DETAILS);
+        StreamClient worker = world.worker("w", 1, DETAILS);
         world.publish(1, "k");
         Seen job = next(worker);
         Map<String, String> first = added(job);
@@ -243,7 +243,7 @@ class JobHistoryTest {
     void onlyTheNextJobOfAKeyNamesTheOneThatWasGivenUp(SubscriptionType type) {
         giveUpFirstJob(type);
         world.crash();
-        StreamClient worker = world.consumer("w", 1);
+        StreamClient worker = world.worker("w", 1);
         world.publish(1, "other");
         world.publish(2, "k");
         assertThat(added(succeed(worker))).containsEntry("key", "other").doesNotContainKey(AFTER);
@@ -253,7 +253,7 @@ class JobHistoryTest {
         worker.reject(successor, "retry 2s");
         world.pass(300);
         world.crash();
-        worker = world.consumer("w", 1);
+        worker = world.worker("w", 1);
         assertThat(added(succeed(worker)))
                 .containsEntry(AFTER, id(0))
                 .containsEntry("attempt", "2");
@@ -265,7 +265,7 @@ class JobHistoryTest {
     @Test
     void afterTwoDeadLettersTheNextJobNamesTheSecond() {
         giveUpFirstJob(SubscriptionType.KEY_SHARED);
-        StreamClient worker = world.consumer("w", 1);
+        StreamClient worker = world.worker("w", 1);
         world.publish(2, "k");
 
         worker.reject(next(worker), "dead");
@@ -284,7 +284,7 @@ class JobHistoryTest {
                         .limit(250_000 / partitions + 1)
                         .toArray(String[]::new);
         world.declare(SubscriptionType.KEY_SHARED, partitions, StreamWorld.policy(0, 1));
-        StreamClient worker = world.consumer("w", 32).work(_ -> Answer.REJECT);
+        StreamClient worker = world.worker("w", 32).work(_ -> Answer.REJECT);
         world.publish(1, keys);
         world.pass(500);
         assertThat(rows(RowTable.GIVEN_UP_KEY)).isEqualTo(keys.length - 1);
@@ -332,7 +332,7 @@ class JobHistoryTest {
 
         redrive();
 
-        StreamClient worker = world.consumer("w", 1);
+        StreamClient worker = world.worker("w", 1);
         succeed(worker);
         assertThat(added(next(worker)))
                 .containsEntry("redriven", "orders-dead:0:1")
@@ -344,7 +344,7 @@ class JobHistoryTest {
         giveUpFirstJob(SubscriptionType.SHARED);
         world.publish(1, "k");
 
-        assertThat(added(next(world.consumer("w", 1)))).doesNotContainKey(AFTER);
+        assertThat(added(next(world.worker("w", 1)))).doesNotContainKey(AFTER);
     }
 
     @ParameterizedTest
@@ -352,7 +352,7 @@ class JobHistoryTest {
     void aSeekAndTheGroupsDeletionLeaveNoRow(boolean deleted) {
         assumeFalse(world instanceof StreamCluster, "its logs are not at hand");
         giveUpFirstJob(SubscriptionType.KEY_SHARED);
-        StreamClient worker = world.consumer("w", 1);
+        StreamClient worker = world.worker("w", 1);
         world.publish(1, "other");
         worker.reject(next(worker), "retry 1h");
         world.pass(500);
@@ -373,7 +373,7 @@ class JobHistoryTest {
 
     private void giveUpFirstJob(SubscriptionType type) {
         world.declare(type, 1, StreamWorld.policy(0, 5));
-        StreamClient worker = world.consumer("first", 1);
+        StreamClient worker = world.worker("first", 1);
         world.publish(1, "k");
         worker.reject(next(worker), "dead");
         world.pass(500);

@@ -156,7 +156,7 @@ class JobIsolationTest {
     }
 
     private void worker() {
-        world.consumer("worker", 32)
+        world.worker("worker", 32)
                 .work(
                         job -> {
                             if (!fixed && job.key().startsWith("bad")) {

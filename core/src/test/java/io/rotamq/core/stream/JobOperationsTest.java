@@ -49,7 +49,7 @@ class JobOperationsTest {
     @MethodSource("worlds")
     void aSkipIsCommittedWhenItIsConfirmed(StreamWorld world) throws StreamException {
         world.declare(SubscriptionType.KEY_SHARED, 1, PATIENT);
-        world.consumer("a", 10).work(_ -> Answer.REJECT);
+        world.worker("a", 10).work(_ -> Answer.REJECT);
         world.publish(2, "k");
         world.pass(1_000);
         List<JobReply> replies = new ArrayList<>();
@@ -76,7 +76,7 @@ class JobOperationsTest {
     void everyNodeSeesTheFailingJobsOfANewLeaderAndCanRetryThem() {
         StreamCluster world = new StreamCluster();
         world.declare(SubscriptionType.KEY_SHARED, 1, PATIENT);
-        StreamClient worker = world.at("n2").consumer("a", 10).work(_ -> Answer.REJECT);
+        StreamClient worker = world.at("n2").worker("a", 10).work(_ -> Answer.REJECT);
         world.publish(2, "k", "l");
         world.pass(61_000);
         world.electEverywhere("n3");
@@ -111,7 +111,7 @@ class JobOperationsTest {
                         new Retention(0, 0, 0, true),
                         StreamWorld.subscription("billing", SubscriptionType.KEY_SHARED, PATIENT)));
         StreamClient worker =
-                world.consumer("a", 10)
+                world.worker("a", 10)
                         .work(seen -> seen.key().startsWith("bad") ? Answer.REJECT : Answer.ACK);
         world.publish(2, "bad1", "bad2");
         world.publish(10, keys(20));
@@ -147,7 +147,7 @@ class JobOperationsTest {
     void aJobIsSkippedBetweenTwoAttemptsButNotDuringOne(SubscriptionType type) {
         StreamWorld world = new StreamWorld();
         world.declare(type, 1, StreamWorld.policy(0, 0));
-        StreamClient worker = world.consumer("a", 1);
+        StreamClient worker = world.worker("a", 1);
         world.publish(1, "k");
         worker.answer(worker.seen.getLast(), false);
         world.pass(150);
@@ -169,7 +169,7 @@ class JobOperationsTest {
     void aSeekDuringASkipIsReportedAndItsPositionIsKept() throws StreamException {
         StreamWorld world = new StreamWorld();
         world.declare(SubscriptionType.KEY_SHARED, 1, PATIENT);
-        StreamClient worker = world.consumer("a", 10).work(_ -> Answer.REJECT);
+        StreamClient worker = world.worker("a", 10).work(_ -> Answer.REJECT);
         world.publish(1, "k");
         worker.kill();
         List<StreamException> refusals = new ArrayList<>();

@@ -61,7 +61,7 @@ class KeyPurgeTest {
     }
 
     private StreamClient rejecting(Predicate<Seen> fails) {
-        return world.consumer("a", 32).work(job -> fails.test(job) ? Answer.REJECT : Answer.ACK);
+        return world.worker("a", 32).work(job -> fails.test(job) ? Answer.REJECT : Answer.ACK);
     }
 
     private void restart() {
@@ -131,7 +131,7 @@ class KeyPurgeTest {
     @Test
     void aRunningJobThatFailsIsNeitherRetriedNorGivenUp() {
         declare(SubscriptionType.KEY_SHARED, UNTIL_ACKNOWLEDGED, StreamWorld.policy(0, 1));
-        StreamClient worker = world.consumer("a", 32);
+        StreamClient worker = world.worker("a", 32);
         publish(2, "k");
 
         assertThat(purge("k").jobs()).isEqualTo(2);

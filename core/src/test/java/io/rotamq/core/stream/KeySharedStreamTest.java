@@ -32,9 +32,9 @@ class KeySharedStreamTest {
     }
 
     @Test
-    void theKeysOfADeadConsumerMoveInOrderAndNoOthers() {
+    void theKeysOfADeadWorkerMoveInOrderAndNoOthers() {
         StreamClient a = world.worker("a");
-        StreamClient dying = world.consumer("b", 200);
+        StreamClient dying = world.worker("b", 200);
         StreamClient c = world.worker("c");
         world.publish(6, StreamWorld.keys(600));
         Set<String> ofA = a.keys();
@@ -68,7 +68,7 @@ class KeySharedStreamTest {
 
     @Test
     void aJoinerGetsAHeldKeyOnlyAfterItsAcknowledgement() {
-        StreamClient holder = world.consumer("a", 30);
+        StreamClient holder = world.worker("a", 30);
         world.publish(2, StreamWorld.keys(500));
         Set<String> held = holder.keys();
 
@@ -107,10 +107,10 @@ class KeySharedStreamTest {
         }
     }
 
-    private List<Set<String>> replay(List<StreamClient> consumers) {
-        consumers.forEach(each -> each.seen.clear());
+    private List<Set<String>> replay(List<StreamClient> workers) {
+        workers.forEach(each -> each.seen.clear());
         world.seek(Position.EARLIEST);
-        return consumers.stream().map(StreamClient::keys).toList();
+        return workers.stream().map(StreamClient::keys).toList();
     }
 
     @Test
@@ -134,7 +134,7 @@ class KeySharedStreamTest {
     }
 
     @Test
-    void heldKeysWaitForAConsumerWhoseFilterMatches() {
+    void heldKeysWaitForAWorkerWhoseFilterMatches() {
         world.declare(
                 SubscriptionType.KEY_SHARED,
                 2,
@@ -160,7 +160,7 @@ class KeySharedStreamTest {
     @Test
     void aHotKeyDelaysNoOtherKey() {
         StreamClient a =
-                world.consumer("a", 10)
+                world.worker("a", 10)
                         .work(seen -> seen.key().equals("hot") ? Answer.NONE : Answer.ACK);
         world.publish(100_000, "hot");
         world.publish(10, StreamWorld.keys(999));
@@ -174,8 +174,8 @@ class KeySharedStreamTest {
     }
 
     @Test
-    void aStalledConsumerDoesNotFillTheReadAhead() {
-        StreamClient stalled = world.consumer("a", 1, "key-filter", "k*");
+    void aStalledWorkerDoesNotFillTheReadAhead() {
+        StreamClient stalled = world.worker("a", 1, "key-filter", "k*");
         StreamClient other = world.worker("b", "key-filter", "other");
         world.publish(1, StreamWorld.keys(49_000));
         world.publish(1, "other");
@@ -191,7 +191,7 @@ class KeySharedStreamTest {
 
     @Test
     void missingEmptyAndHugeKeysKeepTheirOrderAndBlockNoOther() {
-        StreamClient a = world.consumer("a", 10);
+        StreamClient a = world.worker("a", 10);
         StreamClient device = world.connect("device", 1, 0);
         String[] topics = {"orders", "orders/", "orders/" + "k".repeat(65_000), "orders/k"};
         for (int i = 0; i < 2 * topics.length; i++) {
@@ -207,8 +207,8 @@ class KeySharedStreamTest {
     }
 
     @Test
-    void aConsumerWithoutCreditStopsOnlyItsOwnKeys() {
-        StreamClient stalled = world.consumer("stalled", 1);
+    void aWorkerWithoutCreditStopsOnlyItsOwnKeys() {
+        StreamClient stalled = world.worker("stalled", 1);
         StreamClient a = world.worker("a");
         world.publish(10, StreamWorld.keys(1_000));
         int received = a.seen.size();

@@ -39,7 +39,7 @@ class LeaderTransferSimulationTest {
     private static List<String> play(SubscriptionType type, Random random) {
         StreamCluster world = new StreamCluster(random);
         world.declare(type, 2);
-        StreamClient lost = world.consumer("lost", 1);
+        StreamClient lost = world.worker("lost", 1);
         world.publish(JOBS, "k");
         lost.kill();
         world.pass(random.nextInt(1_500));

@@ -50,7 +50,7 @@ final class LeaseClient {
                 List.of(
                         new UserProperty("rotamq-lease", token),
                         new UserProperty("rotamq-concurrency", Integer.toString(slots)));
-        StreamClient next = world.consumer(id, slots);
+        StreamClient next = world.worker(id, slots);
         world.connectProperties = List.of();
         next.explicit = true;
         next.observer = this::received;

@@ -2,7 +2,7 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
+import io.rotamq.core.share.GroupSnapshot.WorkerSnapshot;
 import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,12 +29,12 @@ class LongJobsTest {
 
         for (int report = 0; report < 2; report++) {
             world.pass(45_000);
-            assertThat(member(worker).work().silentMillis()).isZero();
+            assertThat(worker(worker).work().silentMillis()).isZero();
             worker.settle(worker.seen.getFirst(), "extend");
         }
         world.pass(65_000);
 
-        assertThat(member(worker).work().silentMillis()).isBetween(63_000L, 66_000L);
+        assertThat(worker(worker).work().silentMillis()).isBetween(63_000L, 66_000L);
     }
 
     @Test
@@ -44,10 +44,10 @@ class LongJobsTest {
 
         worker.settle(worker.seen.getFirst(), "extend 70s");
         world.pass(65_000);
-        assertThat(member(worker).work().silentMillis()).isZero();
+        assertThat(worker(worker).work().silentMillis()).isZero();
         world.pass(10_000);
 
-        assertThat(member(worker).work().silentMillis()).isGreaterThan(70_000);
+        assertThat(worker(worker).work().silentMillis()).isGreaterThan(70_000);
     }
 
     @Test
@@ -58,20 +58,20 @@ class LongJobsTest {
         worker.settle(worker.seen.getLast(), "extend 1h");
         world.pass(65_000);
 
-        assertThat(member(worker).work().silentMillis()).isGreaterThan(60_000);
+        assertThat(worker(worker).work().silentMillis()).isGreaterThan(60_000);
     }
 
     @Test
     void theTimeThatAJobWaitsInItsWorkerIsNoSilence() {
         world.publish(1, "first", "second");
-        StreamClient worker = world.consumer("a", 2);
+        StreamClient worker = world.worker("a", 2);
         world.pass(15_000);
-        assertThat(member(worker).work().silentMillis()).isGreaterThan(13_000);
+        assertThat(worker(worker).work().silentMillis()).isGreaterThan(13_000);
 
         worker.answer(worker.seen.getFirst(), true);
         world.pass(3_000);
 
-        assertThat(member(worker).work().silentMillis()).isBetween(1_000L, 4_000L);
+        assertThat(worker(worker).work().silentMillis()).isBetween(1_000L, 4_000L);
     }
 
     @Test
@@ -92,12 +92,12 @@ class LongJobsTest {
     void aJobTakesItsPlaceInTheWindowUntilItIsSettled() {
         world.publish(1, "k0", "k1");
         StreamClient worker = explicit(3);
-        assertThat(member(worker).connection()).extracting("used", "window").containsExactly(2, 3);
+        assertThat(worker(worker).connection()).extracting("used", "window").containsExactly(2, 3);
 
         worker.settle(worker.seen.getFirst(), "done");
         world.pass(300);
 
-        assertThat(member(worker).connection()).extracting("used", "window").containsExactly(1, 3);
+        assertThat(worker(worker).connection()).extracting("used", "window").containsExactly(1, 3);
     }
 
     private StreamClient explicit(int window) {
@@ -108,9 +108,9 @@ class LongJobsTest {
         return client;
     }
 
-    private static MemberSnapshot member(StreamClient client) {
-        List<MemberSnapshot> members = new ArrayList<>();
-        client.node.forEachGroup(group -> members.addAll(group.snapshot().members()));
-        return members.getFirst();
+    private static WorkerSnapshot worker(StreamClient client) {
+        List<WorkerSnapshot> workers = new ArrayList<>();
+        client.node.forEachGroup(group -> workers.addAll(group.snapshot().workers()));
+        return workers.getFirst();
     }
 }

@@ -145,7 +145,7 @@ class MakeDurableSimulationTest {
                                     strategy,
                                     GroupSettings.InitialPick.RANDOM,
                                     new RoutingKey.TopicLevel(2)),
-                            GroupSettings.OfflineMembers.SKIP,
+                            GroupSettings.OfflineWorkers.SKIP,
                             GroupSettings.BacklogLimits.DEFAULTS,
                             100,
                             GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
@@ -158,7 +158,7 @@ class MakeDurableSimulationTest {
                 world.declare(StreamWorld.stream(partitions, Retention.FOREVER));
             }
             for (int i = 0; i < 3; i++) {
-                StreamClient worker = world.consumer("w" + i, 1 + random.nextInt(8));
+                StreamClient worker = world.worker("w" + i, 1 + random.nextInt(8));
                 worker.observer = this::check;
                 workers.add(worker);
             }

@@ -100,7 +100,7 @@ class OverlappingStreamsTest {
     void anArchiveGetsEachDeadLetterOnceButIsNotWhereTheyAreKept() {
         world.declare(stream("archive", "#"));
         world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(5_000, 1));
-        world.consumer("worker", 1).work(_ -> StreamClient.Answer.REJECT);
+        world.worker("worker", 1).work(_ -> StreamClient.Answer.REJECT);
 
         world.publish(1, "a");
         world.pass(5_000);
@@ -193,15 +193,15 @@ class OverlappingStreamsTest {
         world.declare(StreamWorld.stream(1, Retention.FOREVER));
         world.declare(stream("archive", "#"));
 
-        StreamClient unclear = world.consumer("unclear", 1, "subscription-type", "shared");
+        StreamClient unclear = world.worker("unclear", 1, "subscription-type", "shared");
         assertThat(unclear.granted().isError()).isTrue();
         assertThat(unclear.subacks.getLast().toString())
                 .contains("the streams archive and orders fit");
 
-        world.consumer("keyed", 1, "subscription-key", "topic-level:2");
+        world.worker("keyed", 1, "subscription-key", "topic-level:2");
         assertThat(world.node.streams().catalog().serving(StreamWorld.group()))
                 .contains(definition("orders"));
-        assertThat(world.consumer("later", 1).granted().isError()).isFalse();
+        assertThat(world.worker("later", 1).granted().isError()).isFalse();
     }
 
     private StreamDefinition definition(String name) {

@@ -122,7 +122,7 @@ class PaceTest {
         connect(1).forEach(StreamClient::work);
         world.publish(10, StreamWorld.keys(20));
         for (int i = 0; i < 8; i++) {
-            world.consumer("visitor" + i, 1, "key-filter", "none").kill();
+            world.worker("visitor" + i, 1, "key-filter", "none").kill();
             world.pass(300);
         }
 
@@ -276,7 +276,7 @@ class PaceTest {
     }
 
     private List<StreamClient> connect(int count) {
-        workers = IntStream.range(0, count).mapToObj(i -> world.consumer("w" + i, 32)).toList();
+        workers = IntStream.range(0, count).mapToObj(i -> world.worker("w" + i, 32)).toList();
         return workers;
     }
 

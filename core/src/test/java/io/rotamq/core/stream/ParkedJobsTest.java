@@ -311,7 +311,7 @@ class ParkedJobsTest {
     }
 
     private void worker() {
-        world.consumer("worker", 32)
+        world.worker("worker", 32)
                 .work(
                         job -> {
                             if (fails.test(job)) {

@@ -24,7 +24,7 @@ class PlainBacklogTest {
                 new GroupSettings(
                         "test",
                         GroupSettings.Choice.of(GroupSettings.StrategyName.KEY_SHARED),
-                        base.offlineMembers(),
+                        base.offlineWorkers(),
                         base.backlog(),
                         100,
                         GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
@@ -45,7 +45,7 @@ class PlainBacklogTest {
     }
 
     private static StreamClient convertWithBacklog(StreamWorld world) {
-        StreamClient worker = world.consumer("first", 3);
+        StreamClient worker = world.worker("first", 3);
         world.pass(1_000);
         world.publish(10, "k");
         world.declare(SubscriptionType.KEY_SHARED, 2, GroupOptions.DEFAULTS);
@@ -55,7 +55,7 @@ class PlainBacklogTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void outlastsItsLastMemberAndComesFirst(boolean cluster) {
+    void outlastsItsLastWorkerAndComesFirst(boolean cluster) {
         StreamWorld world = world(cluster);
         convertWithBacklog(world).kill();
         world.pass(40_000);
@@ -70,7 +70,7 @@ class PlainBacklogTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void endsIfTheSubscriptionIsDeletedWithoutMembers(boolean cluster) {
+    void endsIfTheSubscriptionIsDeletedWithoutWorkers(boolean cluster) {
         StreamWorld world = world(cluster);
         convertWithBacklog(world).kill();
 
@@ -83,7 +83,7 @@ class PlainBacklogTest {
     @Test
     void aSubscriptionThatReplaysAStreamWaitsForPrefetchedJobsWhileTheyAreBeingCompleted() {
         StreamWorld world = new StreamWorld();
-        StreamClient worker = world.consumer("slow", 10);
+        StreamClient worker = world.worker("slow", 10);
         world.publish(4, "k");
         world.declare(StreamWorld.stream(1, Retention.FOREVER));
         world.declare(SubscriptionType.SHARED, 1, GroupOptions.DEFAULTS);

@@ -96,6 +96,6 @@ class PrefetchTest {
             stated.add(new UserProperty("rotamq-prefetch", prefetch));
         }
         world.connectProperties = stated;
-        return world.consumer("worker", RECEIVE_MAXIMUM);
+        return world.worker("worker", RECEIVE_MAXIMUM);
     }
 }

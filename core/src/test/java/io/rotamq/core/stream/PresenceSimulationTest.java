@@ -143,7 +143,7 @@ class PresenceSimulationTest {
     }
 
     @Test
-    void consumersCanLogInWhileTheDiskIsFull() {
+    void workersCanLogInWhileTheDiskIsFull() {
         StreamWorld world = standalone();
         declare(world);
         world.store.setFreeBytes(0);

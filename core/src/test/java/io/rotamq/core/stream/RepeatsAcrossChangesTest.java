@@ -134,7 +134,7 @@ class RepeatsAcrossChangesTest {
     void aJobThatIsRedrivenDuringTheChangeIsNoRepeat() {
         declare(false);
         StreamClient worker =
-                world.consumer("w", 32)
+                world.worker("w", 32)
                         .work(seen -> seen.payload().endsWith("a1") ? Answer.REJECT : Answer.NONE);
         send("a1", "b1");
         change(RoutingKey.BY_TOPIC, 1);

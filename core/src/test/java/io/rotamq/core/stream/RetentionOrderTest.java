@@ -57,8 +57,7 @@ class RetentionOrderTest {
 
     @Test
     void removesAcknowledgedMessagesBeforeOlderUnacknowledgedOnes() {
-        world.consumer("a", 200)
-                .work(seen -> seen.key().equals("stuck") ? Answer.NONE : Answer.ACK);
+        world.worker("a", 200).work(seen -> seen.key().equals("stuck") ? Answer.NONE : Answer.ACK);
         world.publish(20, "stuck");
         world.pass(1_000);
         world.publish(10, KEYS);

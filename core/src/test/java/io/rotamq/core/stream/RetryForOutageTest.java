@@ -21,7 +21,7 @@ class RetryForOutageTest {
     private void start(GroupOptions options) {
         world.node.deadLetterStore().enable(1 << 20);
         world.declare(SubscriptionType.KEY_SHARED, 1, options);
-        worker = world.consumer("w", 10);
+        worker = world.worker("w", 10);
     }
 
     /** Lets minutes pass, in which the worker rejects the jobs with such a payload. */

@@ -85,7 +85,7 @@ class RetryForTest {
 
         world.pass(6_000);
         world.crash(); // during a delay
-        StreamClient holder = world.consumer("w", 1);
+        StreamClient holder = world.worker("w", 1);
         world.pass(3_000);
         assertThat(holder.unanswered).hasSize(1);
         world.crash(); // during an attempt
@@ -150,7 +150,7 @@ class RetryForTest {
                 SubscriptionType.KEY_SHARED,
                 1,
                 PATIENT.with(GroupOption.ON_REJECT, OnReject.DEAD_LETTER));
-        StreamClient worker = world.consumer("w", 2);
+        StreamClient worker = world.worker("w", 2);
         world.publish(1, "a", "b");
         world.await(() -> worker.seen.size() == 2);
 
@@ -164,7 +164,7 @@ class RetryForTest {
     @Test
     void timeoutsFollowTheSameRule() {
         world.declare(SubscriptionType.SHARED, 1, PATIENT.with(GroupOption.ACK_TIMEOUT, 200L));
-        StreamClient worker = world.consumer("w", 100).work(forBadJobs(Answer.NONE));
+        StreamClient worker = world.worker("w", 100).work(forBadJobs(Answer.NONE));
         world.publish(1, "k");
         world.await(() -> !worker.seen.isEmpty());
 
@@ -207,7 +207,7 @@ class RetryForTest {
 
         List<Long> tries = new ArrayList<>();
         while (world.deadLetters().isEmpty() && tries.size() < 100) {
-            StreamClient worker = world.consumer("w", 1).work(forBadJobs(Answer.NONE));
+            StreamClient worker = world.worker("w", 1).work(forBadJobs(Answer.NONE));
             world.publish(1, GOOD);
             for (int i = 0; i < 700 && !worker.keys().contains("k"); i++) {
                 world.tick(1_000);
@@ -248,8 +248,7 @@ class RetryForTest {
     void aFailingJobStillExpiresAsItsPublisherHasAsked() {
         world.declare(SubscriptionType.KEY_SHARED, 1, PATIENT);
         StreamClient worker =
-                world.consumer("w", 1)
-                        .work(job -> job.sequence() == 0 ? Answer.REJECT : Answer.ACK);
+                world.worker("w", 1).work(job -> job.sequence() == 0 ? Answer.REJECT : Answer.ACK);
         world.connect("device", 1, 0).publish("orders/k", world.next("k"), 1, 5);
         world.pass(500);
         world.publish(1, "k");
@@ -265,7 +264,7 @@ class RetryForTest {
     void aJobThatWasFailingUnderAnEarlierReleaseCountsFromItsLatestFailure() {
         assumeFalse(world instanceof StreamCluster, "its logs are not at hand");
         world.declare(SubscriptionType.KEY_SHARED, 1, PATIENT);
-        StreamClient worker = world.consumer("w", 1);
+        StreamClient worker = world.worker("w", 1);
         world.publish(1, "k");
         long failed = world.now;
         worker.reject(worker.seen.getFirst(), "retry 10s");
@@ -298,7 +297,7 @@ class RetryForTest {
     }
 
     private StreamClient failing(String id) {
-        return world.consumer(id, 1).work(forBadJobs(Answer.REJECT));
+        return world.worker(id, 1).work(forBadJobs(Answer.REJECT));
     }
 
     private static Function<Seen, Answer> forBadJobs(Answer answer) {

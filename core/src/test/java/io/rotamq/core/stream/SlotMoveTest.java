@@ -327,7 +327,7 @@ class SlotMoveTest {
         declare(1);
         world.publish(3, KEYS);
         StreamClient worker =
-                world.consumer("first", 100)
+                world.worker("first", 100)
                         .work(seen -> seen.sequence() == 0 ? Answer.ACK : Answer.NONE);
         worker.kill();
         RowWriter rows = new RowWriter(world);

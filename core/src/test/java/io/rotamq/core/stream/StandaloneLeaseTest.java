@@ -127,7 +127,7 @@ class StandaloneLeaseTest extends LeaseContract<StreamWorld> {
     void aWorkerThatNeverClaimsIsDisconnected() {
         declare(SubscriptionType.KEY_SHARED);
         world.connectProperties = List.of(new UserProperty("rotamq-lease", "0123456789abcdef"));
-        StreamClient silent = world.consumer("a", 1);
+        StreamClient silent = world.worker("a", 1);
         world.publish(1, "k");
         world.pass(31_000);
         assertThat(silent.seen).isEmpty();

@@ -133,7 +133,7 @@ class StoredRetriesTest {
         int many = 60_000;
         world.declare(type, 1);
         world.publish(1, StreamWorld.keys(many));
-        StreamClient failing = world.consumer("failing", 100);
+        StreamClient failing = world.worker("failing", 100);
         for (int i = 0; i < many; i++) {
             if (i == failing.seen.size()) {
                 world.settle();
@@ -156,7 +156,7 @@ class StoredRetriesTest {
 
     /** Returns when the delay began. The worker is gone afterwards. */
     private long delayFirstJob(String result) {
-        StreamClient first = world.consumer("first", 1);
+        StreamClient first = world.worker("first", 1);
         world.publish(1, "k");
         world.await(() -> !first.seen.isEmpty());
         long asked = world.now;

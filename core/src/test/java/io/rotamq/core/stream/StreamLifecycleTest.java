@@ -66,7 +66,7 @@ class StreamLifecycleTest {
 
     @Test
     void theBacklogOfAGroupComesBeforeItsStream() {
-        StreamClient a = world.consumer("a", 2);
+        StreamClient a = world.worker("a", 2);
         world.publish(10, "k");
         world.declare(SubscriptionType.KEY_SHARED, 1);
         world.publish(10, "k");
@@ -133,7 +133,7 @@ class StreamLifecycleTest {
     @Test
     void anAcknowledgementFromBeforeASeekDoesNotCount() {
         world.declare(SubscriptionType.SHARED, 1);
-        StreamClient a = world.consumer("a", 1);
+        StreamClient a = world.worker("a", 1);
         world.publish(2, "k");
         world.seek(Position.EARLIEST);
 
@@ -162,7 +162,7 @@ class StreamLifecycleTest {
     @Test
     void aChangeOfTypeLosesNothing() {
         world.declare(SubscriptionType.KEY_SHARED, 1);
-        StreamClient a = world.consumer("a", 10);
+        StreamClient a = world.worker("a", 10);
         world.publish(3, "k");
         world.declare(SubscriptionType.SHARED, 1);
 
@@ -188,7 +188,7 @@ class StreamLifecycleTest {
     @Test
     void aDeletedStreamLeavesAnOrdinaryGroup() {
         world.declare(SubscriptionType.SHARED, 2, GroupOptions.DEFAULTS);
-        StreamClient a = world.consumer("a", 1);
+        StreamClient a = world.worker("a", 1);
         world.publish(3, "k");
         world.change(catalog -> catalog.without(StreamWorld.STREAM));
         world.publish(1, "k");

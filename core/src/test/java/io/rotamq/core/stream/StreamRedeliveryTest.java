@@ -24,7 +24,7 @@ class StreamRedeliveryTest {
     void aRejectedMessageHoldsOnlyItsKeyAndBacksOff() {
         world.declare(SubscriptionType.KEY_SHARED, 1);
         StreamClient a =
-                world.consumer("a", 10)
+                world.worker("a", 10)
                         .work(
                                 seen ->
                                         seen.payload().equals("k:2") && seen.attempt() < 5
@@ -51,7 +51,7 @@ class StreamRedeliveryTest {
     void onlyThePoisonMessageBecomesADeadLetter(SubscriptionType type) {
         world.declare(type, 1);
         StreamClient a =
-                world.consumer("a", 4)
+                world.worker("a", 4)
                         .work(seen -> seen.sequence() == 2 ? Answer.REJECT : Answer.ACK);
         world.publish(10, "k");
         world.pass(3_000);
@@ -75,7 +75,7 @@ class StreamRedeliveryTest {
     @Test
     void aNegativeAcknowledgementDiscardsByDefault() {
         world.declare(SubscriptionType.SHARED, 1, GroupOptions.DEFAULTS);
-        StreamClient a = world.consumer("a", 4).work(_ -> Answer.REJECT);
+        StreamClient a = world.worker("a", 4).work(_ -> Answer.REJECT);
         world.publish(3, "k");
         world.pass(1_000);
 
@@ -87,7 +87,7 @@ class StreamRedeliveryTest {
     void aLateAcknowledgementOfAJobThatWasSentAgainIsIgnored() {
         world.declare(SubscriptionType.KEY_SHARED, 1);
         StreamClient a =
-                world.consumer("a", 10)
+                world.worker("a", 10)
                         .work(seen -> seen.payload().equals("k:0") ? Answer.NONE : Answer.ACK);
         world.publish(2, "k", "other");
         world.pass(5_500);
@@ -102,9 +102,9 @@ class StreamRedeliveryTest {
 
     @ParameterizedTest
     @EnumSource(names = {"FAILOVER", "KEY_SHARED", "SHARED"})
-    void theWorkOfASilentConsumerMoves(SubscriptionType type) {
+    void theWorkOfASilentWorkerMoves(SubscriptionType type) {
         world.declare(type, 1);
-        StreamClient silent = world.consumer("a", 10);
+        StreamClient silent = world.worker("a", 10);
         StreamClient b = world.worker("b");
         world.publish(2, StreamWorld.keys(20));
         world.pass(5_500);
@@ -117,14 +117,14 @@ class StreamRedeliveryTest {
     void messagesThatTimeOutEverywhereAreDeadLetteredOnce() {
         world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(1_000, 3));
         world.publish(100, "k");
-        StreamClient[] consumers = new StreamClient[12];
+        StreamClient[] workers = new StreamClient[12];
         for (int second = 0; second < 300 && world.status().lag() > 0; second++) {
             Arrays.setAll(
-                    consumers,
+                    workers,
                     i ->
-                            consumers[i] == null || consumers[i].isClosed()
-                                    ? world.consumer("c" + i, 32)
-                                    : consumers[i]);
+                            workers[i] == null || workers[i].isClosed()
+                                    ? world.worker("c" + i, 32)
+                                    : workers[i]);
             world.pass(1_000);
         }
 
@@ -141,7 +141,7 @@ class StreamRedeliveryTest {
         world.publish(20, "k");
         for (int attempt = 1; attempt <= 3; attempt++) {
             StreamClient a =
-                    world.consumer("a", 20)
+                    world.worker("a", 20)
                             .work(seen -> seen.sequence() < 13 ? Answer.ACK : Answer.NONE);
             world.pass(1_000); // the back-off survives too
             assertThat(a.unanswered.getFirst().attempt()).isEqualTo(attempt);
@@ -151,7 +151,7 @@ class StreamRedeliveryTest {
                 world.crash();
             }
         }
-        StreamClient last = world.consumer("a", 20);
+        StreamClient last = world.worker("a", 20);
         assertThat(last.payloads()).as("a last attempt runs alone").containsExactly("k:13");
         last.kill();
 
@@ -174,7 +174,7 @@ class StreamRedeliveryTest {
                                 .orElseThrow()
                                 .logName(0));
         letters.fail("no space");
-        world.consumer("a", 1).work(_ -> Answer.REJECT);
+        world.worker("a", 1).work(_ -> Answer.REJECT);
         world.pass(3_000);
         assertThat(world.status().lag()).isEqualTo(1);
 
@@ -197,7 +197,7 @@ class StreamRedeliveryTest {
                                 "audit", SubscriptionType.SHARED, StreamWorld.policy(0, 1))));
         StreamClient audit = world.connect("audit", 10, 0).work(_ -> Answer.REJECT);
         audit.subscribe("$share/audit/orders/#", 1);
-        StreamClient billing = world.consumer("a", 10).work(_ -> Answer.REJECT);
+        StreamClient billing = world.worker("a", 10).work(_ -> Answer.REJECT);
         world.publish(3, "k");
         billing.work().seen.clear();
 
@@ -226,7 +226,7 @@ class StreamRedeliveryTest {
     @Test
     void afterACrashOnlyTheUnacknowledgedMessagesReturn() {
         world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(0, 0));
-        world.consumer("a", 32).work(seen -> seen.sequence() % 3 == 0 ? Answer.REJECT : Answer.ACK);
+        world.worker("a", 32).work(seen -> seen.sequence() % 3 == 0 ? Answer.REJECT : Answer.ACK);
         world.publish(10_000, "k");
         world.pass(200);
         world.crash();

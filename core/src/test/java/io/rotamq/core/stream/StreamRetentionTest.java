@@ -28,7 +28,7 @@ class StreamRetentionTest {
     @EnumSource
     void countsTheUnacknowledgedMessagesThatItRemoves(SubscriptionType type) {
         declare(type, new Retention(0, 0, 100, false));
-        StreamClient stalled = world.consumer("a", 5);
+        StreamClient stalled = world.worker("a", 5);
         world.publish(300, "k");
         world.pass(1_200);
         stalled.kill();
@@ -102,7 +102,7 @@ class StreamRetentionTest {
     @EnumSource
     void anExpiredMessageIsCountedAndFreesItsKey(SubscriptionType type) {
         declare(type, Retention.FOREVER);
-        StreamClient stalled = world.consumer("a", 1);
+        StreamClient stalled = world.worker("a", 1);
         StreamClient publisher = world.connect("p", 1, 0);
         publisher.publish("orders/k", "k:0", 1, 5);
         publisher.publish("orders/k", "k:1", 1, 5);

@@ -50,7 +50,7 @@ class StreamSimulationTest {
         private final boolean timeouts;
         private final boolean crashes;
         private final List<StreamClient> publishers = new ArrayList<>();
-        private final Map<String, StreamClient> consumers = new TreeMap<>();
+        private final Map<String, StreamClient> workers = new TreeMap<>();
 
         /** The step at which each payload was first delivered, and first acknowledged. */
         private final Map<String, Integer> delivered = new HashMap<>();
@@ -88,13 +88,12 @@ class StreamSimulationTest {
             world.settle();
             join("last", 0);
             for (int i = 0; i < 20_000 && world.status().lag() > 0; i++) {
-                consumers
-                        .values()
+                workers.values()
                         .forEach(
                                 each ->
                                         List.copyOf(each.unanswered)
                                                 .forEach(seen -> answer(each, seen, true)));
-                if (world.status().consumers().isEmpty()) {
+                if (world.status().workers().isEmpty()) {
                     join("last", 0);
                 }
                 world.tick(50);
@@ -146,12 +145,12 @@ class StreamSimulationTest {
             StreamClient client = world.connect(id, 1 + random.nextInt(8), expiry);
             client.observer = seen -> check(client, seen);
             client.explicit = Math.floorMod(id.hashCode() + partitions, 2) == 0;
-            consumers.put(id, client);
+            workers.put(id, client);
             client.subscribe(StreamWorld.GROUP, 1);
         }
 
         private void leave() {
-            StreamClient client = consumers.get("c" + random.nextInt(4));
+            StreamClient client = workers.get("c" + random.nextInt(4));
             if (client == null || client.isClosed()) {
                 return;
             }
@@ -163,7 +162,7 @@ class StreamSimulationTest {
         }
 
         private void answerOne() {
-            StreamClient client = consumers.get("c" + random.nextInt(4));
+            StreamClient client = workers.get("c" + random.nextInt(4));
             if (client != null
                     && !client.isClosed()
                     && !client.unreceived.isEmpty()
@@ -214,7 +213,7 @@ class StreamSimulationTest {
                     !finished.contains(seen.payload()),
                     "delivered again after its acknowledgement",
                     seen);
-            for (StreamClient other : consumers.values()) {
+            for (StreamClient other : workers.values()) {
                 require(
                         other.isClosed()
                                 || other.unanswered.stream()
@@ -225,13 +224,13 @@ class StreamSimulationTest {
             }
         }
 
-        private boolean conflicts(Seen held, Seen next, boolean sameConsumer) {
+        private boolean conflicts(Seen held, Seen next, boolean sameWorker) {
             return held.payload().equals(next.payload())
                     || switch (type) {
                         case SHARED -> false;
                         case KEY_SHARED -> held.key().equals(next.key());
                         case EXCLUSIVE, FAILOVER ->
-                                !sameConsumer && held.partition() == next.partition();
+                                !sameWorker && held.partition() == next.partition();
                     };
         }
 

@@ -367,19 +367,19 @@ class StreamWorld {
     }
 
     /**
-     * A consumer that answers only when told to; its SUBSCRIBE has these user properties, names and
+     * A worker that answers only when told to; its SUBSCRIBE has these user properties, names and
      * values in turn.
      */
-    StreamClient consumer(String id, int window, String... properties) {
+    StreamClient worker(String id, int window, String... properties) {
         StreamClient client = connect(id, window, 0);
         client.subscribe(GROUP, 1, properties);
         settle();
         return client;
     }
 
-    /** A consumer that acknowledges everything. */
+    /** A worker that acknowledges everything. */
     StreamClient worker(String id, String... properties) {
-        return consumer(id, 32, properties).work();
+        return worker(id, 32, properties).work();
     }
 
     /** Publishes {@code key:n} for each key, counting from 0, so many times. */

@@ -23,11 +23,10 @@ class SubscriptionTypesTest {
     }
 
     @Test
-    void exclusiveRefusesASecondConsumerUntilTheFirstIsGone() {
+    void exclusiveRefusesASecondWorkerUntilTheFirstIsGone() {
         world.declare(SubscriptionType.EXCLUSIVE, 2);
         StreamClient a =
-                world.consumer("a", 10)
-                        .work(seen -> seen.sequence() < 5 ? Answer.ACK : Answer.NONE);
+                world.worker("a", 10).work(seen -> seen.sequence() < 5 ? Answer.ACK : Answer.NONE);
         StreamClient refused = world.worker("b");
         world.publish(20, "k");
         assertThat(refused.granted()).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
@@ -39,9 +38,9 @@ class SubscriptionTypesTest {
     }
 
     @Test
-    void anExclusiveConsumerReplacesItsOwnDeadConnection() {
+    void anExclusiveWorkerReplacesItsOwnDeadConnection() {
         world.declare(SubscriptionType.EXCLUSIVE, 1);
-        world.consumer("a", 10);
+        world.worker("a", 10);
         world.publish(3, "k");
 
         assertThat(world.worker("a").seen).extracting(Seen::sequence).isEqualTo(range(0, 3));
@@ -57,11 +56,11 @@ class SubscriptionTypesTest {
     }
 
     @Test
-    void aStalledSharedConsumerHoldsOnlyItsWindow() {
+    void aStalledSharedWorkerHoldsOnlyItsWindow() {
         world.declare(SubscriptionType.SHARED, 2);
         StreamClient a = world.worker("a");
         StreamClient b = world.worker("b");
-        StreamClient stalled = world.consumer("c", 10);
+        StreamClient stalled = world.worker("c", 10);
         world.publish(300, StreamWorld.keys(10));
         assertThat(a.seen.size() + b.seen.size()).isEqualTo(2_990);
 
@@ -77,7 +76,7 @@ class SubscriptionTypesTest {
         world.declare(SubscriptionType.SHARED, 4);
         world.publish(5, StreamWorld.keys(100));
 
-        assertThat(world.consumer("a", 1).work().seen.subList(0, 20))
+        assertThat(world.worker("a", 1).work().seen.subList(0, 20))
                 .extracting(Seen::partition)
                 .contains(0, 1, 2, 3);
     }
@@ -86,7 +85,7 @@ class SubscriptionTypesTest {
     void failoverContinuesFromTheLowestUnacknowledgedOffset() {
         world.declare(SubscriptionType.FAILOVER, 1);
         StreamClient a =
-                world.consumer("a", 50)
+                world.worker("a", 50)
                         .work(seen -> seen.sequence() < 450 ? Answer.ACK : Answer.NONE);
         StreamClient b = world.worker("b");
         StreamClient c = world.worker("c");
@@ -102,7 +101,7 @@ class SubscriptionTypesTest {
     }
 
     @Test
-    void standbyChurnDoesNotDisturbTheActiveConsumer() {
+    void standbyChurnDoesNotDisturbTheActiveWorker() {
         world.declare(SubscriptionType.FAILOVER, 1);
         StreamClient active = world.worker("z");
         for (int i = 0; i < 100; i++) {
@@ -128,30 +127,30 @@ class SubscriptionTypesTest {
 
     @ParameterizedTest
     @EnumSource
-    void aSubscriptionOutlivesItsConsumers(SubscriptionType type) {
+    void aSubscriptionOutlivesItsWorkers(SubscriptionType type) {
         world.declare(type, 2);
         world.publish(1, StreamWorld.keys(5));
-        world.consumer("a", 10).kill();
+        world.worker("a", 10).kill();
         world.publish(1, StreamWorld.keys(100));
         world.pass(10_000);
 
         assertThat(world.worker("a").payloads()).hasSize(105).doesNotHaveDuplicates();
     }
 
-    private List<Long> partitionsOf(StreamClient... consumers) {
-        Arrays.stream(consumers).forEach(each -> each.seen.clear());
+    private List<Long> partitionsOf(StreamClient... workers) {
+        Arrays.stream(workers).forEach(each -> each.seen.clear());
         world.publish(1, StreamWorld.keys(200));
-        return Arrays.stream(consumers)
+        return Arrays.stream(workers)
                 .map(each -> each.seen.stream().map(Seen::partition).distinct().count())
                 .toList();
     }
 
     @Test
-    void aSharedRetryDoesNotWaitForAHungConsumer() {
+    void aSharedRetryDoesNotWaitForAHungWorker() {
         world.declare(SubscriptionType.SHARED, 1);
-        world.consumer("hung", 1);
+        world.worker("hung", 1);
         world.publish(1, "k");
-        StreamClient healthy = world.consumer("a", 32);
+        StreamClient healthy = world.worker("a", 32);
         healthy.work(
                 seen ->
                         seen.key().equals("poison")

@@ -63,7 +63,7 @@ class TightDispatchSimulationTest {
 
         failingPercent = 0;
         world.logs.values().forEach(log -> log.setColdTier(ColdTier.ANSWERS));
-        world.consumer("last", 8);
+        world.worker("last", 8);
         world.clients.forEach(each -> each.work(job -> answer(job, random)));
         world.pass(10_000);
 
@@ -79,7 +79,7 @@ class TightDispatchSimulationTest {
         }
         int i = random.nextInt(workers.length);
         if (workers[i] == null || workers[i].isClosed()) {
-            workers[i] = world.consumer("w" + i, 1 + random.nextInt(8));
+            workers[i] = world.worker("w" + i, 1 + random.nextInt(8));
         } else if (random.nextInt(5) == 0) {
             workers[i].kill();
         }

@@ -10,7 +10,7 @@ import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimits;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.InitialPick;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.RetryPolicy;
@@ -39,7 +39,7 @@ class WorkloadSimulationTest {
 
     @ParameterizedTest
     @EnumSource(StrategyName.class)
-    void noMemberExceedsItsLimitAndEveryJobIsDoneOrRejectedExactlyMaxAttemptsTimes(
+    void noWorkerExceedsItsLimitAndEveryJobIsDoneOrRejectedExactlyMaxAttemptsTimes(
             StrategyName strategy) {
         for (int seed = 1; seed <= SEEDS; seed++) {
             try {
@@ -72,7 +72,7 @@ class WorkloadSimulationTest {
                     new GroupSettings(
                             "test",
                             new Choice(strategy, InitialPick.RANDOM, RoutingKey.BY_TOPIC),
-                            random.nextBoolean() ? OfflineMembers.KEEP : OfflineMembers.SKIP,
+                            random.nextBoolean() ? OfflineWorkers.KEEP : OfflineWorkers.SKIP,
                             BacklogLimits.DEFAULTS,
                             100,
                             GroupOptions.DEFAULTS.with(

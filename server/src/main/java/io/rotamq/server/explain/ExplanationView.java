@@ -6,7 +6,7 @@ import io.rotamq.core.explain.Exclusion;
 import io.rotamq.core.explain.ExpectedDelivery;
 import io.rotamq.core.explain.GroupExplanation;
 import io.rotamq.core.explain.GroupExplanation.Decision;
-import io.rotamq.core.explain.GroupExplanation.MemberStatus;
+import io.rotamq.core.explain.GroupExplanation.WorkerStatus;
 import io.rotamq.core.explain.SessionExplanation;
 import io.rotamq.core.trace.TraceEvent;
 import java.util.ArrayList;
@@ -258,15 +258,15 @@ final class ExplanationView {
         };
     }
 
-    private static ObjectNode candidate(MemberStatus member, Decision decision, String node) {
+    private static ObjectNode candidate(WorkerStatus worker, Decision decision, String node) {
         ObjectNode json =
                 ApiJson.MAPPER
                         .createObjectNode()
-                        .put("client", member.client())
-                        .put("node", Objects.requireNonNullElse(member.node(), node))
-                        .put("reason", member.obstacle());
-        String obstacle = member.obstacle() == null ? null : Views.obstacle(member.obstacle());
-        if (member.client().equals(decision.client())) {
+                        .put("client", worker.client())
+                        .put("node", Objects.requireNonNullElse(worker.node(), node))
+                        .put("reason", worker.obstacle());
+        String obstacle = worker.obstacle() == null ? null : Views.obstacle(worker.obstacle());
+        if (worker.client().equals(decision.client())) {
             return json.put("status", "chosen")
                     .put("text", obstacle == null ? "chosen" : "chosen, but " + obstacle);
         }

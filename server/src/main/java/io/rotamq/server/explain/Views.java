@@ -32,7 +32,7 @@ final class Views {
         return n + " " + (n == 1 ? one : many);
     }
 
-    /** Why a member cannot take a message. */
+    /** Why a worker cannot take a message. */
     static String obstacle(String reason) {
         return switch (reason) {
             case "disconnected" -> "it is offline";

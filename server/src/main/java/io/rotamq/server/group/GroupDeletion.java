@@ -19,7 +19,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes a group of either kind. A plain one, whose members must all be offline, goes by ending
+ * Deletes a group of either kind. A plain one, whose workers must all be offline, goes by ending
  * their subscriptions on every node. Sessions that hold anything else stay.
  */
 final class GroupDeletion {
@@ -118,10 +118,10 @@ final class GroupDeletion {
 
     private Use localUse(GroupName name) {
         GroupSnapshot group = local.groups().snapshot(name);
-        List<GroupSnapshot.MemberSnapshot> own = ownMembers(group);
+        List<GroupSnapshot.WorkerSnapshot> own = ownWorkers(group);
         return new Use(
                 own.size(),
-                own.stream().filter(member -> member.connection() != null).count(),
+                own.stream().filter(worker -> worker.connection() != null).count(),
                 group.waiting().messages() + group.jobs().inflight());
     }
 
@@ -130,8 +130,8 @@ final class GroupDeletion {
         local.purge(name, Long.MAX_VALUE);
         NodeAdmin admin = local.groups().node().admin();
         long ended = 0;
-        for (GroupSnapshot.MemberSnapshot member : ownMembers(local.groups().snapshot(name))) {
-            String id = member.clientId();
+        for (GroupSnapshot.WorkerSnapshot worker : ownWorkers(local.groups().snapshot(name))) {
+            String id = worker.clientId();
             Outcome outcome =
                     Futures.call(
                             then ->
@@ -145,7 +145,7 @@ final class GroupDeletion {
         return ended;
     }
 
-    private static List<GroupSnapshot.MemberSnapshot> ownMembers(GroupSnapshot group) {
-        return group.members().stream().filter(member -> member.node() == null).toList();
+    private static List<GroupSnapshot.WorkerSnapshot> ownWorkers(GroupSnapshot group) {
+        return group.workers().stream().filter(worker -> worker.node() == null).toList();
     }
 }

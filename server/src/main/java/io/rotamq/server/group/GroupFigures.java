@@ -54,17 +54,17 @@ record GroupFigures(
     static GroupFigures of(GroupSnapshot group) {
         GroupSnapshot.Jobs jobs = group.jobs();
         String slowest =
-                group.members().stream()
-                        .filter(member -> member.work().inflight() > 0)
-                        .max(Comparator.comparingLong(member -> member.work().runningMillis()))
-                        .map(GroupSnapshot.MemberSnapshot::clientId)
+                group.workers().stream()
+                        .filter(worker -> worker.work().inflight() > 0)
+                        .max(Comparator.comparingLong(worker -> worker.work().runningMillis()))
+                        .map(GroupSnapshot.WorkerSnapshot::clientId)
                         .orElse(null);
         Delays delays =
-                group.members().stream()
+                group.workers().stream()
                         .map(
-                                member ->
+                                worker ->
                                         new Delays(
-                                                0, member.work().silentMillis(), member.clientId()))
+                                                0, worker.work().silentMillis(), worker.clientId()))
                         .reduce(new Delays(jobs.oldestQueuedMillis(), 0, null), Delays::plus);
         return new GroupFigures(
                 group.waiting().messages(),
@@ -83,17 +83,17 @@ record GroupFigures(
      */
     static GroupFigures of(SubscriptionStatus status, GroupFigures before) {
         JobStatus jobs = status.jobs();
-        Optional<JobStatus.ConsumerJobs> slowest =
-                jobs.consumers().stream()
+        Optional<JobStatus.WorkerJobs> slowest =
+                jobs.workerJobs().stream()
                         .filter(each -> each.running() > 0)
-                        .max(Comparator.comparingLong(JobStatus.ConsumerJobs::oldestAge));
+                        .max(Comparator.comparingLong(JobStatus.WorkerJobs::oldestAge));
         GroupFigures load =
                 new GroupFigures(
                         status.lag(),
                         status.inFlight(),
                         status.oldestAge(),
-                        slowest.map(JobStatus.ConsumerJobs::oldestAge).orElse(0L),
-                        slowest.map(JobStatus.ConsumerJobs::clientId).orElse(null),
+                        slowest.map(JobStatus.WorkerJobs::oldestAge).orElse(0L),
+                        slowest.map(JobStatus.WorkerJobs::clientId).orElse(null),
                         jobs.jobTimeMicros() == 0 ? -1 : jobs.jobTimeMicros() / 1e3,
                         jobs.runnable(),
                         before.delays.plus(new Delays(jobs.oldestWaiting(), 0, null)));

@@ -69,11 +69,11 @@ record GroupMerger(Answers<JsonNode> answers, String local) {
                 .toList();
     }
 
-    /** A member's own node knows its window; the others only estimate it. */
-    Optional<ObjectNode> member(GroupName name, GroupSnapshot.MemberSnapshot member) {
+    /** A worker's own node knows its window; the others only estimate it. */
+    Optional<ObjectNode> worker(GroupName name, GroupSnapshot.WorkerSnapshot worker) {
         Function<JsonNode, JsonNode> select =
-                answer -> answer.path(name.toString()).path("members").path(member.clientId());
-        return withTotals(Objects.requireNonNullElse(member.node(), local), select)
+                answer -> answer.path(name.toString()).path("members").path(worker.clientId());
+        return withTotals(Objects.requireNonNullElse(worker.node(), local), select)
                 .or(() -> withTotals(local, select));
     }
 

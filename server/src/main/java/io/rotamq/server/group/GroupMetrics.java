@@ -8,8 +8,8 @@ import io.rotamq.core.share.DeliveryCounters;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.core.share.GroupSnapshot.ConnectionSnapshot;
-import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.GroupSnapshot.WorkerSnapshot;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.SubscriptionStatus;
@@ -37,7 +37,7 @@ public final class GroupMetrics implements MetricsSource {
     private record Candidate(
             GroupName name,
             String strategy,
-            long members,
+            long workers,
             long backlog,
             boolean slowed,
             long deadLetters) {}
@@ -83,7 +83,7 @@ public final class GroupMetrics implements MetricsSource {
             away(series, state.status());
 
             disk(series, groups.find(each.name()));
-            members(series, snapshot.members());
+            workers(series, snapshot.workers());
             counters(series, state, snapshot);
         }
     }
@@ -103,7 +103,7 @@ public final class GroupMetrics implements MetricsSource {
 
     private static long sessions(Roster roster) {
         return IntStream.range(0, roster.size())
-                .filter(i -> Member.of(roster.member(i)).hasSession())
+                .filter(i -> Worker.of(roster.worker(i)).hasSession())
                 .count();
     }
 
@@ -112,7 +112,7 @@ public final class GroupMetrics implements MetricsSource {
         sink.gauge(
                 "rotamq_group_members",
                 "Sessions in groups",
-                groups.stream().mapToLong(Candidate::members).sum());
+                groups.stream().mapToLong(Candidate::workers).sum());
         sink.gauge(
                 "rotamq_group_waiting_messages",
                 "Messages in the backlogs of groups",
@@ -202,13 +202,13 @@ public final class GroupMetrics implements MetricsSource {
                 failing.parked());
     }
 
-    private static void members(MetricsSink series, List<MemberSnapshot> members) {
+    private static void workers(MetricsSink series, List<WorkerSnapshot> workers) {
         long connected = 0;
         long window = 0;
         long used = 0;
-        for (MemberSnapshot member : members) {
-            ConnectionSnapshot connection = member.connection();
-            if (member.node() == null && connection != null) {
+        for (WorkerSnapshot worker : workers) {
+            ConnectionSnapshot connection = worker.connection();
+            if (worker.node() == null && connection != null) {
                 connected++;
                 window += connection.window();
                 used += connection.used();

@@ -247,7 +247,7 @@ final class GroupProblems {
 
     /**
      * @param waiting the dead letters that await a decision
-     * @param rejected the deliveries that members rejected
+     * @param rejected the deliveries that workers rejected
      */
     GroupProblems deadLetters(long waiting, long rejected, GroupDirectory groups) {
         if (waiting > 0) {
@@ -278,8 +278,8 @@ final class GroupProblems {
         SubscriptionStatus status = group.status();
         return status != null
                 && (status.definition().get(GroupOption.SETTLE) == Settle.EXPLICIT
-                        || status.jobs().consumers().stream()
-                                .anyMatch(JobStatus.ConsumerJobs::explicit));
+                        || status.jobs().workerJobs().stream()
+                                .anyMatch(JobStatus.WorkerJobs::explicit));
     }
 
     /** Neither a stream nor a subscription other than the group's own takes its dead letters. */

@@ -8,7 +8,7 @@ import io.rotamq.config.lint.Problem;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.share.DeliveryCounters;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
+import io.rotamq.core.share.GroupSnapshot.WorkerSnapshot;
 import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -71,31 +71,34 @@ final class GroupReport {
         return names.stream().map(name -> summary(state(name, merger), merger)).toList();
     }
 
-    /** The summary, with the options in force, the running jobs, and these members. */
-    ObjectNode details(GroupName name, List<MemberSnapshot> members) throws ApiException {
+    /** The summary, with the options in force, the running jobs, and these workers. */
+    ObjectNode details(GroupName name, List<WorkerSnapshot> workers) throws ApiException {
         GroupMerger merger =
                 ask(
                         List.of(name),
-                        members.stream().map(MemberSnapshot::clientId).collect(Collectors.toSet()));
+                        workers.stream().map(WorkerSnapshot::clientId).collect(Collectors.toSet()));
         GroupState group = state(name, merger);
         ObjectNode view = summary(group, merger);
         SubscriptionStatus status = group.status();
         StreamDefinition stream = group.stream();
-        Map<String, JobStatus.ConsumerJobs> consumers = new HashMap<>();
+        Map<String, JobStatus.WorkerJobs> jobsByWorker = new HashMap<>();
         ArrayNode jobs = view.putArray("jobs");
         ArrayNode away = view.putArray("away");
         if (status != null) {
-            status.jobs().consumers().forEach(each -> consumers.put(each.clientId(), each));
+            status.jobs().workerJobs().forEach(each -> jobsByWorker.put(each.clientId(), each));
             status.jobs().running().forEach(job -> job(jobs.addObject(), job));
             status.jobs().away().forEach(worker -> away(away.addObject(), worker));
         }
         ArrayNode listed = view.putArray("members");
-        for (MemberSnapshot member : members) {
-            merger.member(name, member)
+        for (WorkerSnapshot worker : workers) {
+            merger.worker(name, worker)
                     .ifPresent(
                             each ->
                                     listed.add(
-                                            member(each, group, consumers.get(member.clientId()))));
+                                            worker(
+                                                    each,
+                                                    group,
+                                                    jobsByWorker.get(worker.clientId()))));
         }
         boolean inFile =
                 stream != null && groups.streams().isInFile(stream.name(), name.subscription());
@@ -103,12 +106,12 @@ final class GroupReport {
         Group plain = status == null ? groups.find(name) : null;
         view.put(
                         "strategy-origin",
-                        plain == null ? null : plain.members().originOf(GroupOption.STRATEGY))
+                        plain == null ? null : plain.workers().originOf(GroupOption.STRATEGY))
                 .put(
                         "key-origin",
                         plain == null || !plain.ordersByKey()
                                 ? null
-                                : plain.members().originOf(GroupOption.KEY));
+                                : plain.workers().originOf(GroupOption.KEY));
         return view.putPOJO("settings", group.options())
                 .putPOJO("automatic", group.automatic())
                 .putPOJO("lifted-limits", pages ? group.defaultLimits() : List.of())
@@ -124,8 +127,8 @@ final class GroupReport {
                         status == null ? List.of() : StreamViews.of(status).get("cursors"));
     }
 
-    private GroupMerger ask(List<GroupName> names, Set<String> members) throws ApiException {
-        Answers<JsonNode> answers = source.describe(new LocalGroups.Selection(names, members));
+    private GroupMerger ask(List<GroupName> names, Set<String> workers) throws ApiException {
+        Answers<JsonNode> answers = source.describe(new LocalGroups.Selection(names, workers));
         unreachable.addAll(answers.unreachable());
         return new GroupMerger(answers, localNode);
     }
@@ -237,10 +240,10 @@ final class GroupReport {
     }
 
     /**
-     * @param durable null unless the member consumes a stream
+     * @param durable null unless the worker consumes a stream
      */
-    private static ObjectNode member(
-            ObjectNode view, GroupState group, JobStatus.@Nullable ConsumerJobs durable) {
+    private static ObjectNode worker(
+            ObjectNode view, GroupState group, JobStatus.@Nullable WorkerJobs durable) {
         boolean connected = view.path("connected").asBoolean(false);
         boolean standby =
                 group.status() == null
@@ -261,7 +264,7 @@ final class GroupReport {
     }
 
     private static void job(ObjectNode view, JobStatus.RunningJob job) {
-        view.put("client-id", job.consumer())
+        view.put("client-id", job.worker())
                 .put("partition", job.partition())
                 .put("offset", job.offset())
                 .put("key", job.key())

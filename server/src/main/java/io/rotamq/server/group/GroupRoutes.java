@@ -14,7 +14,7 @@ import io.rotamq.api.deadletter.DeadLetterRequests;
 import io.rotamq.api.paging.PageCollector;
 import io.rotamq.api.paging.PageRequest;
 import io.rotamq.core.port.RetryPolicy;
-import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
+import io.rotamq.core.share.GroupSnapshot.WorkerSnapshot;
 import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamException;
@@ -173,10 +173,10 @@ public final class GroupRoutes implements ApiModule {
 
     private ObjectNode details(GroupName name, ApiRequest request) throws ApiException {
         PageRequest paging = PageRequest.of(request);
-        PageCollector<MemberSnapshot> page = new PageCollector<>(paging);
-        groups.snapshot(name).members().stream()
-                .filter(member -> paging.matches(member.clientId()))
-                .forEach(member -> page.add(member.clientId(), member));
+        PageCollector<WorkerSnapshot> page = new PageCollector<>(paging);
+        groups.snapshot(name).workers().stream()
+                .filter(worker -> paging.matches(worker.clientId()))
+                .forEach(worker -> page.add(worker.clientId(), worker));
         GroupReport report = report();
         return report.details(name, page.items())
                 .put("command", worker.of(name))
@@ -354,7 +354,7 @@ public final class GroupRoutes implements ApiModule {
     }
 
     /**
-     * A durable group's topic gets its stream when it is set. A plain group's members can give a
+     * A durable group's topic gets its stream when it is set. A plain group's workers can give a
      * job up only by a negative PUBACK, so that leads to the topic too, unless the operator chose
      * otherwise.
      */

@@ -113,10 +113,10 @@ record GroupState(
         return allowedByPace() < load.runnable();
     }
 
-    /** A durable group's deliveries are counted by its stream, also while it has no members. */
-    DeliveryCounters.Counts counts(DeliveryCounters.Counts ofMembers) {
+    /** A durable group's deliveries are counted by its stream, also while it has no workers. */
+    DeliveryCounters.Counts counts(DeliveryCounters.Counts ofWorkers) {
         return status == null
-                ? ofMembers
+                ? ofWorkers
                 : new DeliveryCounters.Counts(
                         status.count(SubscriptionCounter.DELIVERED),
                                 status.count(SubscriptionCounter.ACKNOWLEDGED),
@@ -149,7 +149,7 @@ record GroupState(
         Map<String, Object> options = new LinkedHashMap<>();
         options.put("strategy", strategy());
         options.put("key", StreamOptions.describe(stream.key()));
-        options.put("max-members", settings.maximumMembers());
+        options.put("max-members", settings.maximumWorkers());
         options.putAll(StreamOptions.describe(status.definition()));
         options.keySet().removeAll(Set.of("share", "filter", "type", "start"));
         options.put("paused", paused());

@@ -7,8 +7,8 @@ import io.rotamq.core.share.DeliveryCounters;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.core.share.GroupSnapshot.ConnectionSnapshot;
-import io.rotamq.core.share.GroupSnapshot.MemberSnapshot;
 import io.rotamq.core.share.GroupSnapshot.Waiting;
+import io.rotamq.core.share.GroupSnapshot.WorkerSnapshot;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -33,7 +33,7 @@ final class GroupViews {
         view.put("strategy", label(group.settings().choice().strategy()));
         view.put("rule", group.settings().rule());
 
-        view.put("members", group.members().size());
+        view.put("members", group.workers().size());
         view.put("connected", group.connected());
 
         view.put("next", group.next());
@@ -46,10 +46,10 @@ final class GroupViews {
         return view;
     }
 
-    static Map<String, Object> member(MemberSnapshot member, String localNode) {
+    static Map<String, Object> worker(WorkerSnapshot worker, String localNode) {
         Map<String, Object> view = new LinkedHashMap<>();
-        ConnectionSnapshot connection = member.connection();
-        view.put("client-id", member.clientId());
+        ConnectionSnapshot connection = worker.connection();
+        view.put("client-id", worker.clientId());
         view.put("connected", connection != null);
         if (connection != null) {
             view.put("remote-address", connection.remoteAddress());
@@ -57,20 +57,20 @@ final class GroupViews {
             view.put("window-used", connection.used());
             view.put("socket-full", connection.socketFull());
         }
-        view.put("node", member.node() == null ? localNode : member.node());
-        view.put("shard", member.node() == null ? member.shard() : null);
-        view.put("qos", member.qos());
-        view.put("keeps-turn", member.keepsTurn());
-        view.put("key-filters", member.keyFilters());
+        view.put("node", worker.node() == null ? localNode : worker.node());
+        view.put("shard", worker.node() == null ? worker.shard() : null);
+        view.put("qos", worker.qos());
+        view.put("keeps-turn", worker.keepsTurn());
+        view.put("key-filters", worker.keyFilters());
         view.put(
                 "state",
-                connection == null ? "offline" : member.work().standby() ? "standby" : "active");
-        view.put("in-flight", member.work().inflight());
+                connection == null ? "offline" : worker.work().standby() ? "standby" : "active");
+        view.put("in-flight", worker.work().inflight());
         view.put(
                 "longest-running-seconds",
-                GroupFigures.seconds((double) member.work().runningMillis()));
-        view.put("silent-seconds", GroupFigures.seconds((double) member.work().silentMillis()));
-        view.putAll(counts(member.counts()));
+                GroupFigures.seconds((double) worker.work().runningMillis()));
+        view.put("silent-seconds", GroupFigures.seconds((double) worker.work().silentMillis()));
+        view.putAll(counts(worker.counts()));
         return view;
     }
 

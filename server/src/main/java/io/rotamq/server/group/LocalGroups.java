@@ -16,9 +16,9 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** This node's part of each group: its backlog, its counts and its members' connections. */
+/** This node's part of each group: its backlog, its counts and its workers' connections. */
 record LocalGroups(GroupDirectory groups, String nodeName) {
-    /** The groups to describe, and the client identifiers of the members to include. */
+    /** The groups to describe, and the client identifiers of the workers to include. */
     record Selection(List<GroupName> groups, Set<String> members) {}
 
     /** The size of each backlog that is not empty, by group. */
@@ -58,13 +58,13 @@ record LocalGroups(GroupDirectory groups, String nodeName) {
                             "members",
                                     group == null
                                             ? Map.of()
-                                            : members(
+                                            : workers(
                                                     group, snapshot, selection.members(), queued)));
         }
         return ApiJson.MAPPER.valueToTree(parts);
     }
 
-    private Map<String, Object> members(
+    private Map<String, Object> workers(
             Group group, GroupSnapshot snapshot, Set<String> selected, Map<String, Integer> queued)
             throws ApiException {
         Map<String, Long> backlogs =
@@ -76,16 +76,16 @@ record LocalGroups(GroupDirectory groups, String nodeName) {
                                                 .admin()
                                                 .shard(group.owner())
                                                 .backlogs(group, selected, then));
-        Map<String, Object> members = new HashMap<>();
-        for (GroupSnapshot.MemberSnapshot member : snapshot.members()) {
-            if (selected.contains(member.clientId())) {
-                Map<String, Object> view = GroupViews.member(member, nodeName);
-                view.put("queued", queued.getOrDefault(member.clientId(), 0));
-                view.put("backlog", backlogs.getOrDefault(member.clientId(), 0L));
-                members.put(member.clientId(), view);
+        Map<String, Object> workers = new HashMap<>();
+        for (GroupSnapshot.WorkerSnapshot worker : snapshot.workers()) {
+            if (selected.contains(worker.clientId())) {
+                Map<String, Object> view = GroupViews.worker(worker, nodeName);
+                view.put("queued", queued.getOrDefault(worker.clientId(), 0));
+                view.put("backlog", backlogs.getOrDefault(worker.clientId(), 0L));
+                workers.put(worker.clientId(), view);
             }
         }
-        return members;
+        return workers;
     }
 
     /**

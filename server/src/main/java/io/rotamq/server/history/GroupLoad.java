@@ -3,7 +3,7 @@ package io.rotamq.server.history;
 import io.rotamq.core.Node;
 import io.rotamq.core.share.DeliveryCounters;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
@@ -46,7 +46,7 @@ public final class GroupLoad {
      */
     record Figures(long backlog, long delivered, long failed, double jobMillis) {
         /**
-         * The stream of a durable group knows its failures and job time, not the members' nodes.
+         * The stream of a durable group knows its failures and job time, not the workers' nodes.
          */
         Figures withStream(Figures stream) {
             return new Figures(
@@ -58,7 +58,7 @@ public final class GroupLoad {
         this.node = node;
     }
 
-    /** The number of groups, including durable ones without members. */
+    /** The number of groups, including durable ones without workers. */
     public long count() {
         return node.groups()
                 + node.streams().catalog().streams().stream()
@@ -121,7 +121,7 @@ public final class GroupLoad {
         Roster roster = group.roster();
         double jobMillis =
                 IntStream.range(0, roster.size())
-                        .mapToDouble(i -> Member.of(roster.member(i)).jobTimes().meanMillis())
+                        .mapToDouble(i -> Worker.of(roster.worker(i)).jobTimes().meanMillis())
                         .filter(mean -> mean >= 0)
                         .average()
                         .orElse(-1);

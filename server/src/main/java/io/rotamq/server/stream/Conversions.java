@@ -22,7 +22,7 @@ public record Conversions(Streams streams, StreamService service) {
 
     /**
      * Makes a plain group a durable subscription with equivalent options, in the stream that fits
-     * it or in a new one. Its members stay connected. Waits a few seconds for its backlog to move;
+     * it or in a new one. Its workers stay connected. Waits a few seconds for its backlog to move;
      * see {@link #importProgress}.
      */
     public GroupConversion.Outcome makeDurable(SubscriptionFilter group, Map<?, ?> request)
@@ -32,7 +32,7 @@ public record Conversions(Streams streams, StreamService service) {
         Catalog before = streams.catalog();
         GroupConversion.Outcome plan = conversion.plan(before);
         if (before.serving(group).isEmpty()) {
-            checkMembers(group);
+            checkWorkers(group);
         }
         if (conversion.isDryRun()) {
             before.with(plan.stream()).resolve(before, () -> 0);
@@ -62,15 +62,15 @@ public record Conversions(Streams streams, StreamService service) {
                 .orElse(ImportProgress.DONE);
     }
 
-    /** A member at QoS 0 would lose its subscription, and be refused when it subscribes again. */
-    private void checkMembers(SubscriptionFilter name) throws StreamException {
+    /** A worker at QoS 0 would lose its subscription, and be refused when it subscribes again. */
+    private void checkWorkers(SubscriptionFilter name) throws StreamException {
         Group group = streams.host().routes().group(name);
         Roster roster = group == null ? Roster.EMPTY : group.roster();
         for (int i = 0; i < roster.size(); i++) {
-            if (roster.member(i).grant().qos() == 0) {
+            if (roster.worker(i).grant().qos() == 0) {
                 throw StreamException.conflict(
                         "a durable group needs acknowledgements, but %s has subscribed with QoS 0; let it subscribe with QoS 1, or unsubscribe"
-                                .formatted(roster.member(i).recipient().clientId()));
+                                .formatted(roster.worker(i).recipient().clientId()));
             }
         }
     }

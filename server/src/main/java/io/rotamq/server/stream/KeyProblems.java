@@ -72,7 +72,7 @@ public final class KeyProblems {
     /** Jobs wait although workers are connected, because none of them accepts their keys. */
     public static Optional<Problem> unowned(SubscriptionStatus group) {
         return group.partitions().stream()
-                .filter(_ -> !group.consumers().isEmpty() && !group.definition().paused())
+                .filter(_ -> !group.workers().isEmpty() && !group.definition().paused())
                 .flatMap(partition -> partition.blocked().oldest().stream())
                 .filter(key -> key.reason().equals("no_consumer"))
                 .findFirst()

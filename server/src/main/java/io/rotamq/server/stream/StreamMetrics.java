@@ -118,7 +118,7 @@ public final class StreamMetrics implements MetricsSource {
                 "blocked_keys",
                 "Keys whose jobs cannot be sent even to a free worker",
                 status.blockedKeys());
-        sink.gauge("consumers", "Connected workers", status.consumers().size());
+        sink.gauge("consumers", "Connected workers", status.workers().size());
         sink.gauge("paused", "1 while it is paused", definition.paused() ? 1 : 0);
         status.counts()
                 .forEach(

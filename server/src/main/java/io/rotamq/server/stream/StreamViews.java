@@ -58,7 +58,7 @@ public final class StreamViews {
                                                     each.filter().toString()))
                             .toList());
         }
-        view.put("consumers", subscription.consumers());
+        view.put("consumers", subscription.workers());
         view.put("lag", subscription.lag());
         view.put("in-flight", subscription.inFlight());
         view.put("oldest-unacknowledged-seconds", subscription.oldestAge() / MILLIS);
@@ -130,8 +130,8 @@ public final class StreamViews {
         view.put("lag", progress.lag());
         view.put("in-flight", progress.inFlight());
         view.put("oldest-unacknowledged-seconds", progress.oldestAge() / MILLIS);
-        if (progress.activeConsumer() != null) {
-            view.put("active-consumer", progress.activeConsumer());
+        if (progress.activeWorker() != null) {
+            view.put("active-consumer", progress.activeWorker());
         }
         view.put("blocked", progress.blocked().oldest());
         return view;

@@ -5,7 +5,7 @@ import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -14,22 +14,22 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Sends credit updates to peers when a member's window reopens, and periodically when they
+ * Sends credit updates to peers when a worker's window reopens, and periodically when they
  * underestimate it. Owned by the shard.
  */
 public final class CreditUpdates {
-    /** The credit that one peer assumes for one local member. */
+    /** The credit that one peer assumes for one local worker. */
     static final class PeerCredit {
         static final long NONE = -1;
 
         final Peer peer;
         final Session session;
-        final Member member;
+        final Worker worker;
 
         /** The peer's process that this state belongs to. */
         int process;
 
-        /** The revision at which the peer saw the member join. */
+        /** The revision at which the peer saw the worker join. */
         long joined;
 
         /** Deliveries sent under this window epoch or an earlier one are refused. */
@@ -38,13 +38,13 @@ public final class CreditUpdates {
         /** The free credit last reported to the peer. */
         int reported;
 
-        PeerCredit(Peer peer, Session session, Member member) {
+        PeerCredit(Peer peer, Session session, Worker worker) {
             this.peer = peer;
             this.session = session;
-            this.member = member;
+            this.worker = worker;
         }
 
-        /** Resets the state for a new process of the peer or a new registration of the member. */
+        /** Resets the state for a new process of the peer or a new registration of the worker. */
         void resetIfChanged(int currentProcess, long joinRevision) {
             if (process != currentProcess || joined != joinRevision) {
                 process = currentProcess;
@@ -53,12 +53,12 @@ public final class CreditUpdates {
             }
         }
 
-        /** The member's free credit now. */
+        /** The worker's free credit now. */
         int free() {
-            return session.isOnline() ? member.credit() : 0;
+            return session.isOnline() ? worker.credit() : 0;
         }
 
-        /** Whether the peer assumes at most half of the member's free credit. */
+        /** Whether the peer assumes at most half of the worker's free credit. */
         boolean isUnderestimated(int free) {
             return free > 0 && reported <= free / 2;
         }
@@ -66,7 +66,7 @@ public final class CreditUpdates {
 
     private final LocalShard shard;
     private final Link link;
-    private final Map<Member, List<PeerCredit>> peerCredits = new LinkedHashMap<>();
+    private final Map<Worker, List<PeerCredit>> peerCredits = new LinkedHashMap<>();
     private final Set<Session> ready = new LinkedHashSet<>();
 
     public CreditUpdates(LocalShard shard, Link link) {
@@ -74,14 +74,14 @@ public final class CreditUpdates {
         this.link = link;
     }
 
-    PeerCredit credit(Peer peer, Session session, Member member) {
-        List<PeerCredit> all = peerCredits.computeIfAbsent(member, m -> new ArrayList<>(2));
+    PeerCredit credit(Peer peer, Session session, Worker worker) {
+        List<PeerCredit> all = peerCredits.computeIfAbsent(worker, m -> new ArrayList<>(2));
         for (PeerCredit credit : all) {
             if (credit.peer == peer) {
                 return credit;
             }
         }
-        PeerCredit created = new PeerCredit(peer, session, member);
+        PeerCredit created = new PeerCredit(peer, session, worker);
         all.add(created);
         return created;
     }
@@ -100,9 +100,9 @@ public final class CreditUpdates {
         ready.clear();
         for (Session session : all) {
             for (Subscription subscription : session.subscriptions()) {
-                Member member = subscription.member();
-                if (member != null) {
-                    peerCredits.getOrDefault(member, List.of()).stream()
+                Worker worker = subscription.worker();
+                if (worker != null) {
+                    peerCredits.getOrDefault(worker, List.of()).stream()
                             .filter(credit -> credit.reported == 0)
                             .forEach(credit -> add(due, credit));
                 }
@@ -115,7 +115,7 @@ public final class CreditUpdates {
         due.computeIfAbsent(credit.peer, p -> new ArrayList<>()).add(credit);
     }
 
-    /** Periodically corrects underestimates and removes departed members. */
+    /** Periodically corrects underestimates and removes departed workers. */
     public void refresh() {
         Map<Peer, List<PeerCredit>> due = new LinkedHashMap<>();
         peerCredits.entrySet().removeIf(entry -> entry.getKey().hasLeft());
@@ -132,17 +132,17 @@ public final class CreditUpdates {
     private void send(Map<Peer, List<PeerCredit>> due) {
         due.forEach(
                 (peer, all) -> {
-                    List<Frame.CreditUpdate.Credit> members = new ArrayList<>(all.size());
+                    List<Frame.CreditUpdate.Credit> workers = new ArrayList<>(all.size());
                     for (PeerCredit credit : all) {
                         int free = credit.free();
                         if (free == 0) {
                             credit.session.markCreditUpdateDue();
                         } else {
-                            members.add(free(credit, free));
+                            workers.add(free(credit, free));
                         }
                     }
-                    if (!members.isEmpty()
-                            && link.send(peer.name(), new Frame.CreditUpdate(members))
+                    if (!workers.isEmpty()
+                            && link.send(peer.name(), new Frame.CreditUpdate(workers))
                                     == Link.Sent.QUEUED) {
                         all.forEach(credit -> credit.reported = credit.free());
                     }
@@ -150,9 +150,9 @@ public final class CreditUpdates {
     }
 
     private static Frame.CreditUpdate.Credit free(PeerCredit credit, int free) {
-        Member member = credit.member;
+        Worker worker = credit.worker;
         return new Frame.CreditUpdate.Credit(
-                member.group().toString(), credit.session.clientId(), member.joined(), free);
+                worker.group().toString(), credit.session.clientId(), worker.joined(), free);
     }
 
     /** Earlier updates may have been lost with the previous connection. */

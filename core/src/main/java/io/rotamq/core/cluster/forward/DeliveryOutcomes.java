@@ -1,6 +1,6 @@
 package io.rotamq.core.cluster.forward;
 
-import io.rotamq.core.cluster.forward.PendingForward.ToMember;
+import io.rotamq.core.cluster.forward.PendingForward.ToWorker;
 import io.rotamq.core.cluster.membership.RemoteSession.Effect;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.link.Frame;
@@ -8,7 +8,7 @@ import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.share.BacklogEntry;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.trace.TraceEvent;
 import io.rotamq.core.trace.Tracer;
 import java.util.ArrayDeque;
@@ -24,18 +24,18 @@ final class DeliveryOutcomes {
     private final OrderedForwards ordering;
 
     /** Redispatched, but not back in the backlog yet. */
-    private final Deque<ToMember> returning = new ArrayDeque<>(0);
+    private final Deque<ToWorker> returning = new ArrayDeque<>(0);
 
     DeliveryOutcomes(LocalShard shard, OrderedForwards ordering) {
         this.shard = shard;
         this.ordering = ordering;
     }
 
-    Collection<ToMember> returning() {
+    Collection<ToWorker> returning() {
         return returning;
     }
 
-    void answered(ToMember delivery, Frame.Answer answer, long sequence) {
+    void answered(ToWorker delivery, Frame.Answer answer, long sequence) {
         switch (answer.verdict()) {
             case ACCEPTED -> {
                 updateCredit(delivery, answer.free(), sequence);
@@ -44,7 +44,7 @@ final class DeliveryOutcomes {
             case TOO_LARGE -> {
                 updateCredit(delivery, answer.free(), sequence);
                 delivery.releaseAck();
-                delivery.member.drop(DropReason.TOO_LARGE, shard.meter(), delivery.message);
+                delivery.worker.drop(DropReason.TOO_LARGE, shard.meter(), delivery.message);
                 finish(delivery);
             }
             case BUSY -> {
@@ -54,7 +54,7 @@ final class DeliveryOutcomes {
             }
             case GONE -> {
                 if (delivery.session.markOffline(delivery.epoch, sequence)) {
-                    memberChanged(delivery.member);
+                    workerChanged(delivery.worker);
                     refused(delivery);
                 } else {
                     refused(delivery);
@@ -69,9 +69,9 @@ final class DeliveryOutcomes {
     }
 
     /** No answer came. True if the delivery must be retried with the same process. */
-    boolean unanswered(ToMember delivery) {
+    boolean unanswered(ToWorker delivery) {
         if (delivery.session.isKeyQueues()) {
-            ordering.halt(delivery.member.group());
+            ordering.halt(delivery.worker.group());
         }
         if (delivery.isPinnedToPeer()) {
             delivery.releaseAck();
@@ -92,19 +92,19 @@ final class DeliveryOutcomes {
     }
 
     /** The process is gone. QoS 2 may have reached the client, so it is dropped [MQTT-4.8.2-5]. */
-    void lost(ToMember delivery) {
+    void lost(ToWorker delivery) {
         if (delivery.qos == 1) {
             uncertain(delivery);
             redispatch(delivery);
             return;
         }
-        delivery.member.drop(DropReason.UNCERTAIN, shard.meter(), delivery.message);
+        delivery.worker.drop(DropReason.UNCERTAIN, shard.meter(), delivery.message);
         finish(delivery);
     }
 
     /** Returns the message before the credit, so that an ordered group cannot overtake it. */
-    void redispatch(ToMember delivery) {
-        Group group = delivery.member.group();
+    void redispatch(ToWorker delivery) {
+        Group group = delivery.worker.group();
 
         if (delivery.ref != null && delivery.qos == 2) {
             shard.store().markUnsent(delivery.ref);
@@ -122,13 +122,13 @@ final class DeliveryOutcomes {
         releaseCredit(delivery);
     }
 
-    private void uncertain(ToMember delivery) {
+    private void uncertain(ToWorker delivery) {
         shard.meter().count(Counter.CLUSTER_UNCERTAIN);
         Tracer tracer = shard.meter().tracer();
         if (tracer.isOn() && delivery.qos == 1) {
             tracer.event(TraceEvent.Step.RETURN)
                     .message(delivery.message)
-                    .group(delivery.member.group().toString())
+                    .group(delivery.worker.group().toString())
                     .client(delivery.session.clientId())
                     .with(TraceEvent.Field.PEER, delivery.peer.name())
                     .with(TraceEvent.Field.REASON, "uncertain")
@@ -137,7 +137,7 @@ final class DeliveryOutcomes {
     }
 
     /** Finishes a delivery that was in doubt, once the peer's receipts show whether it arrived. */
-    void resolved(ToMember delivery, boolean accepted) {
+    void resolved(ToWorker delivery, boolean accepted) {
         if (accepted) {
             accepted(delivery);
         } else {
@@ -145,7 +145,7 @@ final class DeliveryOutcomes {
         }
     }
 
-    private void eraseForward(ToMember delivery) {
+    private void eraseForward(ToWorker delivery) {
 
         if (delivery.forward != null && delivery.ref != null) {
             shard.store()
@@ -154,7 +154,7 @@ final class DeliveryOutcomes {
         }
     }
 
-    private void accepted(ToMember delivery) {
+    private void accepted(ToWorker delivery) {
         delivery.releaseAck();
         if (delivery.keepsKeyLocked()) {
             eraseForward(delivery);
@@ -167,53 +167,53 @@ final class DeliveryOutcomes {
         finish(delivery);
     }
 
-    private void refused(ToMember delivery) {
+    private void refused(ToWorker delivery) {
         shard.meter().count(Counter.CLUSTER_REFUSED);
         redispatch(delivery);
     }
 
-    private void memberChanged(Member member) {
-        Group group = member.group();
-        group.members().refresh(member);
+    private void workerChanged(Worker worker) {
+        Group group = worker.group();
+        group.workers().refresh(worker);
         if (group.pending() > 0) {
             shard.requestDispatch(group);
         }
     }
 
     /** This node is no longer responsible for the message. */
-    private void finish(ToMember delivery) {
+    private void finish(ToWorker delivery) {
         eraseForward(delivery);
         shard.drop(delivery.ref);
         if (delivery.lock != null) {
             shard.unlock(delivery.lock);
         }
         if (delivery.session.isKeyQueues()) {
-            ordering.remove(delivery.member.group());
+            ordering.remove(delivery.worker.group());
         }
     }
 
-    private void updateCredit(ToMember delivery, int free, long sequence) {
+    private void updateCredit(ToWorker delivery, int free, long sequence) {
         if (delivery.claimed) {
             delivery.claimed = false;
             apply(delivery, delivery.session.accepted(delivery.epoch, free, sequence));
         }
     }
 
-    private void releaseCredit(ToMember delivery) {
+    private void releaseCredit(ToWorker delivery) {
         if (delivery.claimed) {
             delivery.claimed = false;
             apply(delivery, delivery.session.returned(delivery.epoch));
         }
     }
 
-    private void apply(ToMember delivery, Effect effect) {
-        Member member = delivery.member;
+    private void apply(ToWorker delivery, Effect effect) {
+        Worker worker = delivery.worker;
         switch (effect) {
             case NOTHING -> {}
-            case DRAINED -> shard.resumeDispatch(member.group());
+            case DRAINED -> shard.resumeDispatch(worker.group());
             case CREDIT -> {
-                if (member.group().pending() > 0) {
-                    shard.requestDispatch(member);
+                if (worker.group().pending() > 0) {
+                    shard.requestDispatch(worker);
                 }
             }
         }

@@ -17,7 +17,7 @@ import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.share.Generations;
 import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.DispatchAttempt;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers messages that peers forward to this shard, and answers each frame. For a group the
- * sender has already chosen the member, so no other member is tried here. Owned by the shard.
+ * sender has already chosen the worker, so no other worker is tried here. Owned by the shard.
  */
 public final class ForwardReceiver {
     /** Size limit of the caches of publishers and parsed filters, which avoid allocation. */
@@ -160,20 +160,20 @@ public final class ForwardReceiver {
         return publishers.computeIfAbsent(clientId, Publisher::new);
     }
 
-    /** Delivers a message to the group member that the peer chose, or refuses it. */
+    /** Delivers a message to the worker that the peer chose, or refuses it. */
     public void receiveDirected(Peer peer, Frame.Directed frame) {
-        Session session = shard.session(frame.member());
-        Member member = session == null ? null : member(session, frame.group());
-        if (session == null || member == null || frame.joined() < member.joined()) {
+        Session session = shard.session(frame.worker());
+        Worker worker = session == null ? null : worker(session, frame.group());
+        if (session == null || worker == null || frame.joined() < worker.joined()) {
             answer(peer, frame.id(), Verdict.GONE, 0);
             return;
         }
-        if (frame.held() && !peer.name().equals(member.group().keyOwnerNode())) {
+        if (frame.held() && !peer.name().equals(worker.group().keyOwnerNode())) {
             // Another node owns the key queues now, and it must know of every locked key.
             answer(peer, frame.id(), Verdict.NOT_OWNER, 0);
             return;
         }
-        PeerCredit credit = credits.credit(peer, session, member);
+        PeerCredit credit = credits.credit(peer, session, worker);
         credit.resetIfChanged(RequestIds.process(frame.id()), frame.joined());
         if (frame.view() <= credit.refusedEpoch) {
             answer(peer, frame.id(), Verdict.BUSY, 0);
@@ -181,8 +181,8 @@ public final class ForwardReceiver {
         }
         long arrival = frame.held() ? Generations.dispatched(0) : shard.nextArrival();
         Message message = message(frame.message(), arrival);
-        Grant grant = member.grant();
-        long claim = claim(session, member, grant, message);
+        Grant grant = worker.grant();
+        long claim = claim(session, worker, grant, message);
         if (claim < 0 && claim != DispatchAttempt.QUEUED_OFFLINE) {
             credit.refusedEpoch = frame.view();
             credit.reported = 0;
@@ -191,10 +191,10 @@ public final class ForwardReceiver {
             answer(peer, frame.id(), offline ? Verdict.GONE : Verdict.BUSY, 0);
             return;
         }
-        Verdict refusal = refusal(session, member, grant, message);
+        Verdict refusal = refusal(session, worker, grant, message);
         if (refusal != null) {
             if (claim >= 0 && grant.qosOf(message) > 0) {
-                member.limit().endReservation();
+                worker.limit().endReservation();
                 session.unclaim(claim);
             }
             answer(peer, frame.id(), refusal, reportCredit(credit));
@@ -203,7 +203,7 @@ public final class ForwardReceiver {
         accept(credit, frame, message, grant, claim);
     }
 
-    private @Nullable Member member(Session session, String group) {
+    private @Nullable Worker worker(Session session, String group) {
         SubscriptionFilter cached = groups.get(group);
         SubscriptionFilter filter = cached == null ? SubscriptionFilter.parse(group) : cached;
         if (filter == null) {
@@ -216,27 +216,27 @@ public final class ForwardReceiver {
             groups.put(group, filter);
         }
         Subscription subscription = session.subscription(filter);
-        return subscription == null ? null : subscription.member();
+        return subscription == null ? null : subscription.worker();
     }
 
     /**
      * Claims a credit as a local group would. A negative result other than {@link
-     * DispatchAttempt#QUEUED_OFFLINE} means that the member cannot take the message.
+     * DispatchAttempt#QUEUED_OFFLINE} means that the worker cannot take the message.
      */
-    private static long claim(Session session, Member member, Grant grant, Message message) {
+    private static long claim(Session session, Worker worker, Grant grant, Message message) {
         boolean counted = grant.qosOf(message) > 0;
-        long claim = counted ? member.claim() : session.window().peek();
-        return claim == Window.OFFLINE && counted && member.queuesWhileOffline()
+        long claim = counted ? worker.claim() : session.window().peek();
+        return claim == Window.OFFLINE && counted && worker.queuesWhileOffline()
                 ? DispatchAttempt.QUEUED_OFFLINE
                 : claim;
     }
 
     private @Nullable Verdict refusal(
-            Session session, Member member, Grant grant, Message message) {
+            Session session, Worker worker, Grant grant, Message message) {
         if (!session.fits(message, grant)) {
             return Verdict.TOO_LARGE;
         }
-        boolean stores = grant.qosOf(message) > 0 && member.group().isDurable();
+        boolean stores = grant.qosOf(message) > 0 && worker.group().isDurable();
         boolean full = !session.isOnline() && !session.hasOfflineRoom();
         return stores && (full || !shard.canStore()) ? Verdict.UNSTORABLE : null;
     }
@@ -252,19 +252,19 @@ public final class ForwardReceiver {
                         message,
                         credit.peer.name(),
                         frame.group(),
-                        frame.member());
-        Member member = credit.member;
+                        frame.worker());
+        Worker worker = credit.worker;
 
         long since = shard.written();
         MessageRef ref =
-                grant.qosOf(message) > 0 && (frame.stored() || member.group().isDurable())
-                        ? shard.store().storeForGroup(message, member.group())
+                grant.qosOf(message) > 0 && (frame.stored() || worker.group().isDurable())
+                        ? shard.store().storeForGroup(message, worker.group())
                         : null;
         if (frame.stored()) {
             storeReceipt(credit.peer, frame.id(), message);
         }
-        KeyLock lock = frame.held() ? shard.adoptLock(member.group(), message) : null;
-        credit.session.deliver(member, grant, message, claim, lock, ref);
+        KeyLock lock = frame.held() ? shard.adoptLock(worker.group(), message) : null;
+        credit.session.deliver(worker, grant, message, claim, lock, ref);
         reportCredit(credit);
         shard.afterCommit(
                 since,

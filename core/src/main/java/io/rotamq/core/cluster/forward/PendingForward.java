@@ -6,7 +6,7 @@ import io.rotamq.core.durable.ForwardKey;
 import io.rotamq.core.durable.MessageRef;
 import io.rotamq.core.durable.StoredMessage;
 import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Message;
 import org.jspecify.annotations.Nullable;
 
@@ -46,13 +46,13 @@ abstract sealed class PendingForward {
         }
     }
 
-    /** A message for a group member, or for a group's key queues, on another node. */
-    static final class ToMember extends PendingForward {
-        final Member member;
+    /** A message for a worker, or for a group's key queues, on another node. */
+    static final class ToWorker extends PendingForward {
+        final Worker worker;
         final RemoteSession session;
         final int qos;
 
-        /** Window epoch of the member when it was chosen. */
+        /** Window epoch of the worker when it was chosen. */
         final long epoch;
 
         /**
@@ -70,7 +70,7 @@ abstract sealed class PendingForward {
         /** When the message was last sent, or when it became in doubt. */
         long sentAt;
 
-        /** Whether it holds a credit of the member's window. */
+        /** Whether it holds a credit of the worker's window. */
         boolean claimed;
 
         /** The key of its stored record while a replicated peer may have it; QoS 2 only. */
@@ -79,7 +79,7 @@ abstract sealed class PendingForward {
         /** Whether it waits for the commit of the shard's journal. */
         boolean uncommitted;
 
-        ToMember(
+        ToWorker(
                 long id,
                 Target target,
                 Message message,
@@ -87,7 +87,7 @@ abstract sealed class PendingForward {
                 @Nullable MessageRef ref,
                 long sentAt) {
             super(id, target.session().peer(), message);
-            this.member = target.member();
+            this.worker = target.worker();
             this.session = target.session();
             this.qos = target.qos();
             this.epoch = target.epoch();
@@ -115,11 +115,11 @@ abstract sealed class PendingForward {
     }
 
     /**
-     * The member that a group chose.
+     * The worker that a group chose.
      *
      * @param qos the QoS of the delivery
      */
-    record Target(Member member, RemoteSession session, int qos, long epoch, boolean claimed) {}
+    record Target(Worker worker, RemoteSession session, int qos, long epoch, boolean claimed) {}
 
     /** A message for the non-shared subscribers of another node. */
     static final class ToNode extends PendingForward {

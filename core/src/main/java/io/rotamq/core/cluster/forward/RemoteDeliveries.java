@@ -2,7 +2,7 @@ package io.rotamq.core.cluster.forward;
 
 import io.rotamq.core.adoption.InDoubtDeliveries;
 import io.rotamq.core.cluster.forward.PendingForward.Target;
-import io.rotamq.core.cluster.forward.PendingForward.ToMember;
+import io.rotamq.core.cluster.forward.PendingForward.ToWorker;
 import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.cluster.membership.RemoteSession;
 import io.rotamq.core.durable.ForwardKey;
@@ -15,8 +15,8 @@ import io.rotamq.core.link.RequestIds;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Member;
 import io.rotamq.core.share.MessageStore;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.trace.TraceEvent;
@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends messages to members on other nodes and tracks them until they are answered. Unanswered QoS
+ * Sends messages to workers on other nodes and tracks them until they are answered. Unanswered QoS
  * 2 deliveries, and messages for a peer's per-key queues, are resent to the same process only.
  * Owned by the sending shard.
  */
@@ -49,7 +49,7 @@ public final class RemoteDeliveries {
     private final InDoubtDeliveries inDoubt;
 
     /** In doubt, and awaited by the later messages of their keys. */
-    private final Set<ToMember> resolving = new LinkedHashSet<>();
+    private final Set<ToWorker> resolving = new LinkedHashSet<>();
 
     private final OrderedForwards ordering;
 
@@ -59,20 +59,20 @@ public final class RemoteDeliveries {
 
     /** The unanswered deliveries to one peer, by {@link RequestIds#key}. */
     private static final class PeerQueue {
-        final Map<Long, ToMember> recent = new LinkedHashMap<>();
+        final Map<Long, ToWorker> recent = new LinkedHashMap<>();
 
         /** Timed out or cut off, and to be resent to this peer only. */
-        final Map<Long, ToMember> doubtful = new LinkedHashMap<>();
+        final Map<Long, ToWorker> doubtful = new LinkedHashMap<>();
 
         /** Waiting for a commit, or behind a delivery that is. */
-        final Deque<ToMember> gated = new ArrayDeque<>(0);
+        final Deque<ToWorker> gated = new ArrayDeque<>(0);
 
         boolean up;
 
         /** The number of the link stream that {@link #linkUp} has prepared. */
         long stream;
 
-        Stream<ToMember> all() {
+        Stream<ToWorker> all() {
             return Stream.of(gated, recent.values(), doubtful.values()).flatMap(Collection::stream);
         }
     }
@@ -112,22 +112,22 @@ public final class RemoteDeliveries {
         return queues.computeIfAbsent(peer, p -> new PeerQueue());
     }
 
-    /** The parameters are those of a delivery to a member of this node. */
+    /** The parameters are those of a delivery to a worker of this node. */
     public void send(
-            Member member,
+            Worker worker,
             Grant grant,
             Message message,
             long epoch,
             @Nullable KeyLock lock,
             @Nullable MessageRef ref) {
-        RemoteSession session = (RemoteSession) member.recipient();
+        RemoteSession session = (RemoteSession) worker.recipient();
         int qos = grant.qosOf(message);
         boolean claimed = epoch >= 0 && qos > 0;
         long windowEpoch = epoch >= 0 ? epoch : session.window().epoch();
 
-        Target target = new Target(member, session, qos, windowEpoch, claimed);
-        ToMember delivery =
-                new ToMember(
+        Target target = new Target(worker, session, qos, windowEpoch, claimed);
+        ToWorker delivery =
+                new ToWorker(
                         ids.next(),
                         target,
                         message,
@@ -137,7 +137,7 @@ public final class RemoteDeliveries {
                         shard.now());
         PeerQueue queue = queue(session.peer());
         if (session.isKeyQueues()) {
-            delivery.previousId = ordering.append(member.group(), delivery.id);
+            delivery.previousId = ordering.append(worker.group(), delivery.id);
         }
         remoteAcks.track(delivery, delivery.sentAt);
 
@@ -159,7 +159,7 @@ public final class RemoteDeliveries {
         }
     }
 
-    private boolean isReady(ToMember delivery) {
+    private boolean isReady(ToWorker delivery) {
         return !delivery.uncommitted && !delivery.awaitsPublish(shard.index());
     }
 
@@ -169,7 +169,7 @@ public final class RemoteDeliveries {
 
     private void advance(PeerQueue queue) {
         while (!queue.gated.isEmpty() && isReady(queue.gated.element())) {
-            ToMember next = queue.gated.remove();
+            ToWorker next = queue.gated.remove();
             next.sentAt = shard.now();
             transmit(queue, next);
         }
@@ -181,7 +181,7 @@ public final class RemoteDeliveries {
     }
 
     /** Handles a delivery whose target process is gone. */
-    private void lost(ToMember delivery) {
+    private void lost(ToWorker delivery) {
         ForwardKey forward = delivery.forward;
         if (forward == null) {
             outcomes.lost(delivery);
@@ -191,12 +191,12 @@ public final class RemoteDeliveries {
         inDoubt.resolve(forward, accepted -> shard.later(() -> resolve(delivery, accepted)));
     }
 
-    private void resolve(ToMember delivery, boolean accepted) {
+    private void resolve(ToWorker delivery, boolean accepted) {
         resolving.remove(delivery);
         outcomes.resolved(delivery, accepted);
     }
 
-    private void transmit(PeerQueue queue, ToMember delivery) {
+    private void transmit(PeerQueue queue, ToWorker delivery) {
         assert !delivery.uncommitted : "a QoS 2 send is committed before it is transmitted";
         RemoteSession session = delivery.session;
         shard.meter()
@@ -205,7 +205,7 @@ public final class RemoteDeliveries {
                         TraceEvent.Step.FORWARD,
                         delivery.message,
                         session.node(),
-                        delivery.member.group().toString(),
+                        delivery.worker.group().toString(),
                         session.clientId());
         // On a newer stream it would overtake the deliveries that linkUp has yet to resend.
         if (queue.up
@@ -222,10 +222,10 @@ public final class RemoteDeliveries {
     }
 
     /**
-     * Records a QoS 2 send beforehand, so that no other member gets it after a crash. False if
+     * Records a QoS 2 send beforehand, so that no other worker gets it after a crash. False if
      * there is nothing to record.
      */
-    private boolean journalQos2(ToMember delivery) {
+    private boolean journalQos2(ToWorker delivery) {
         MessageStore messageStore = shard.store();
         MessageRef ref = delivery.ref;
         if (ref == null || delivery.qos != 2) {
@@ -246,8 +246,8 @@ public final class RemoteDeliveries {
         return true;
     }
 
-    private Frame frame(ToMember delivery) {
-        String group = delivery.member.group().toString();
+    private Frame frame(ToWorker delivery) {
+        String group = delivery.worker.group().toString();
         ForwardedMessage message = ForwardedMessage.of(delivery.message, shard.now());
         if (delivery.session.isKeyQueues()) {
             return new Frame.KeyQueueMessage(
@@ -297,18 +297,18 @@ public final class RemoteDeliveries {
         return inFlight(group).findAny().isPresent();
     }
 
-    private Stream<ToMember> inFlight(Group group) {
+    private Stream<ToWorker> inFlight(Group group) {
         return Stream.concat(
                         queues.values().stream().flatMap(PeerQueue::all),
                         Stream.concat(outcomes.returning().stream(), resolving.stream()))
-                .filter(each -> each.member.group().equals(group));
+                .filter(each -> each.worker.group().equals(group));
     }
 
     /** False if the delivery is unknown. */
     public boolean answered(Peer peer, Frame.Answer answer, long sequence) {
         PeerQueue queue = queue(peer);
-        ToMember known = queue.recent.remove(RequestIds.key(answer.id()));
-        ToMember delivery =
+        ToWorker known = queue.recent.remove(RequestIds.key(answer.id()));
+        ToWorker delivery =
                 known == null ? queue.doubtful.remove(RequestIds.key(answer.id())) : known;
         if (delivery == null) {
             return false;
@@ -320,17 +320,17 @@ public final class RemoteDeliveries {
     public void tick(long now) {
 
         for (PeerQueue queue : queues.values()) {
-            Iterator<ToMember> all = queue.recent.values().iterator();
-            List<ToMember> late = new ArrayList<>(0);
+            Iterator<ToWorker> all = queue.recent.values().iterator();
+            List<ToWorker> late = new ArrayList<>(0);
             while (all.hasNext()) {
-                ToMember first = all.next();
+                ToWorker first = all.next();
                 if (!isOverdue(first, now)) {
                     break;
                 }
                 all.remove();
                 late.add(first);
             }
-            for (ToMember delivery : late) {
+            for (ToWorker delivery : late) {
                 delivery.peer.markSilent();
                 delivery.session.pause(delivery.epoch);
                 unanswered(queue, delivery);
@@ -342,14 +342,14 @@ public final class RemoteDeliveries {
     }
 
     /** On a congested link a second copy would only queue behind the first. */
-    private boolean isOverdue(ToMember delivery, long now) {
+    private boolean isOverdue(ToWorker delivery, long now) {
         return now - delivery.sentAt >= timeout
                 && link.sinceCongested(delivery.peer.name()) >= timeout;
     }
 
     /** The answer may have been dropped; the peer deduplicates and repeats it. */
     private void resend(PeerQueue queue, long now) {
-        for (ToMember delivery : queue.doubtful.values()) {
+        for (ToWorker delivery : queue.doubtful.values()) {
             if (isOverdue(delivery, now)) {
                 delivery.sentAt = now;
                 link.send(delivery.peer.name(), frame(delivery));
@@ -357,7 +357,7 @@ public final class RemoteDeliveries {
         }
     }
 
-    private void unanswered(PeerQueue queue, ToMember delivery) {
+    private void unanswered(PeerQueue queue, ToWorker delivery) {
         if (outcomes.unanswered(delivery)) {
             delivery.sentAt = shard.now();
             queue.doubtful.put(RequestIds.key(delivery.id), delivery);
@@ -368,7 +368,7 @@ public final class RemoteDeliveries {
     public void linkDown(Peer peer) {
         PeerQueue queue = queue(peer);
         queue.up = false;
-        List<ToMember> all = new ArrayList<>(queue.recent.values());
+        List<ToWorker> all = new ArrayList<>(queue.recent.values());
         queue.recent.clear();
         all.forEach(delivery -> unanswered(queue, delivery));
     }
@@ -379,7 +379,7 @@ public final class RemoteDeliveries {
         PeerQueue queue = queue(peer);
         queue.stream = stream;
         queue.up = true;
-        for (ToMember delivery : new ArrayList<>(queue.doubtful.values())) {
+        for (ToWorker delivery : new ArrayList<>(queue.doubtful.values())) {
             if (delivery.incarnation != incarnation) {
                 queue.doubtful.remove(RequestIds.key(delivery.id));
                 lost(delivery);

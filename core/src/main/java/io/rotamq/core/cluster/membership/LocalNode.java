@@ -3,7 +3,7 @@ package io.rotamq.core.cluster.membership;
 import io.rotamq.core.retained.RetainedStore;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** The operations of the local node that the cluster code needs. Any thread. */
@@ -15,13 +15,13 @@ public interface LocalNode {
 
     Routes routes();
 
-    /** Schedules the dispatch of a group's backlog, after its members or their credit changed. */
+    /** Schedules the dispatch of a group's backlog, after its workers or their credit changed. */
     void requestDispatch(Group group);
 
-    /** Schedules the dispatch of queued messages to a member that has credit again. */
-    void requestDispatch(Member member);
+    /** Schedules the dispatch of queued messages to a worker that has credit again. */
+    void requestDispatch(Worker worker);
 
-    /** Schedules the clean-up of a group whose last member has left. */
+    /** Schedules the clean-up of a group whose last worker has left. */
     void groupEnded(Group group);
 
     RetainedStore retained();

@@ -95,7 +95,7 @@ public final class Membership {
         action.run();
     }
 
-    /** Called on the registry's thread, when a change has reached routes, groups and members. */
+    /** Called on the registry's thread, when a change has reached routes, groups and workers. */
     public void changed() {
         List<Runnable> actions;
         synchronized (this) {

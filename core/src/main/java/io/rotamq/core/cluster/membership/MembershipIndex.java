@@ -1,12 +1,12 @@
 package io.rotamq.core.cluster.membership;
 
-import io.rotamq.core.registry.MemberRecord;
 import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.Registry.Change;
 import io.rotamq.core.registry.Registry.Entry;
 import io.rotamq.core.registry.RegistryAnnouncer;
 import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.core.registry.StaleRoutes;
+import io.rotamq.core.registry.WorkerRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -19,12 +19,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registry records of the other nodes: their registrations, routes and group members. Applies
- * each change to this node's routes and groups. Updated by the registry's thread. All state is
- * guarded by the monitor, and nothing blocks while it is held.
+ * The registry records of the other nodes: their registrations, routes and workers. Applies each
+ * change to this node's routes and groups. Updated by the registry's thread. All state is guarded
+ * by the monitor, and nothing blocks while it is held.
  *
  * <p>A subscription ends immediately only if its node removed it. One that is lost with a lease, a
- * process or the registry's data stays for a grace period in {@link PlaceholderMembers} or {@link
+ * process or the registry's data stays for a grace period in {@link PlaceholderWorkers} or {@link
  * StaleRoutes}. That period is extended for as long as a stored session is away with its node.
  */
 public final class MembershipIndex {
@@ -35,7 +35,7 @@ public final class MembershipIndex {
     private final Peers peers;
     private final RemoteRoutes remoteRoutes;
     private final Map<String, Entry> entries = new HashMap<>();
-    private final PlaceholderMembers placeholders;
+    private final PlaceholderWorkers placeholders;
     private final StaleRoutes staleRoutes;
     private final Consumer<Entry> lostRoutes;
 
@@ -47,7 +47,7 @@ public final class MembershipIndex {
             long grace,
             Peers peers,
             RemoteRoutes remoteRoutes,
-            PlaceholderMembers placeholders,
+            PlaceholderWorkers placeholders,
             Consumer<Entry> lostRoutes) {
         this.lostRoutes = lostRoutes;
         this.self = self;
@@ -63,7 +63,7 @@ public final class MembershipIndex {
             case RegistryKey.OfNode(String node) -> node;
             case RegistryKey.OfStore(String node) -> node;
             case RegistryKey.OfRoute(String node, String _) -> node;
-            case RegistryKey.OfMember(String node, String _, String _) -> node;
+            case RegistryKey.OfWorker(String node, String _, String _) -> node;
             case null, default -> null;
         };
     }
@@ -164,13 +164,13 @@ public final class MembershipIndex {
                     startGracePeriod(entry);
                 }
             }
-            case RegistryKey.OfMember member when peers.get(member.node()).isLive() -> {
-                MemberRecord record = MemberRecord.parse(entry.value());
-                remoteRoutes.putMember(
-                        peers.get(member.node()), member.group(), member.clientId(), entry, record);
-                placeholders.remove(member);
+            case RegistryKey.OfWorker worker when peers.get(worker.node()).isLive() -> {
+                WorkerRecord record = WorkerRecord.parse(entry.value());
+                remoteRoutes.putWorker(
+                        peers.get(worker.node()), worker.group(), worker.clientId(), entry, record);
+                placeholders.remove(worker);
             }
-            case RegistryKey.OfMember _ -> startGracePeriod(entry);
+            case RegistryKey.OfWorker _ -> startGracePeriod(entry);
             case null, default -> {}
         }
     }
@@ -242,8 +242,8 @@ public final class MembershipIndex {
                 staleRoutes.remove(route);
                 removeRoute(route);
             }
-            case RegistryKey.OfMember(String node, String group, String clientId) ->
-                    remoteRoutes.removeMember(peers.get(node), group, clientId);
+            case RegistryKey.OfWorker(String node, String group, String clientId) ->
+                    remoteRoutes.removeWorker(peers.get(node), group, clientId);
             case null, default -> {}
         }
     }
@@ -253,8 +253,8 @@ public final class MembershipIndex {
         switch (RegistryKey.parse(entry.key())) {
             case RegistryKey.OfRoute route when !isPersistent(route, entry) ->
                     staleRoutes.add(route);
-            case RegistryKey.OfMember member ->
-                    placeholders.add(member, MemberRecord.parse(entry.value()));
+            case RegistryKey.OfWorker worker ->
+                    placeholders.add(worker, WorkerRecord.parse(entry.value()));
             case null, default -> {}
         }
     }

@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of another node of the cluster. State that comes from the registry changes under the
- * monitor of {@link MembershipIndex}; any thread may read the flags and members.
+ * monitor of {@link MembershipIndex}; any thread may read the flags and workers.
  */
 public final class Peer implements LogSubject {
     private final String name;
     private final DuplicateFilter duplicates = new DuplicateFilter();
-    private final Map<String, RemoteSession> members = new ConcurrentHashMap<>();
+    private final Map<String, RemoteSession> workers = new ConcurrentHashMap<>();
     private final Set<RemoteSession> paused = ConcurrentHashMap.newKeySet();
     private final Map<String, RemoteSession> keyQueues = new ConcurrentHashMap<>();
 
@@ -248,9 +248,9 @@ public final class Peer implements LogSubject {
         return duplicates;
     }
 
-    /** Its group members by {@link #key}. Written by the index. */
-    public Map<String, RemoteSession> members() {
-        return members;
+    /** Its workers by {@link #key}. Written by the index. */
+    public Map<String, RemoteSession> workers() {
+        return workers;
     }
 
     /** The key queues that it owns, by group name. Written by the shards that own the groups. */
@@ -266,7 +266,7 @@ public final class Peer implements LogSubject {
         paused.add(session);
     }
 
-    /** Removes and returns its paused members; none while it is silent or unreachable. */
+    /** Removes and returns its paused workers; none while it is silent or unreachable. */
     List<RemoteSession> resumable() {
         if (paused.isEmpty() || silent || !reachable) {
             return List.of();

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All known peers, with their route slots and their ranks. Ranks follow the order of node names,
- * and order the remote members of every group. Changed under the monitor of {@link
+ * and order the remote workers of every group. Changed under the monitor of {@link
  * MembershipIndex}; any thread may look peers up.
  */
 public final class Peers {
     public static final int SLOTS = 64;
 
-    /** A member's position packs its node's rank, its join revision and a tie-breaker. */
+    /** A worker's position packs its node's rank, its join revision and a tie-breaker. */
     private static final int REVISION_BITS = 40;
 
     private static final int TIE_BITS = 10;
@@ -98,7 +98,7 @@ public final class Peers {
         return ranked.values();
     }
 
-    /** The position in its group of a peer's member that joined at this revision. */
+    /** The position in its group of a peer's worker that joined at this revision. */
     static long position(Peer peer, long joined) {
         long revision = joined & (1L << REVISION_BITS) - 1;
         return Roster.ELSEWHERE | peer.rank << RANK_SHIFT | revision << TIE_BITS;

@@ -5,12 +5,12 @@ import io.rotamq.core.cluster.membership.RemoteSession.Effect;
 import io.rotamq.core.link.Frame;
 import io.rotamq.core.link.Link;
 import io.rotamq.core.port.GroupSettings.StrategyName;
-import io.rotamq.core.registry.MemberRecord;
 import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.Registry;
+import io.rotamq.core.registry.WorkerRecord;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Adds the routes and group members of other nodes to this node's routing tables, and removes them.
+ * Adds the routes and workers of other nodes to this node's routing tables, and removes them.
  * Changes are made under the monitor of {@link MembershipIndex}. Backlogs are dispatched by each
  * group's own shard.
  */
@@ -34,7 +34,7 @@ public final class RemoteRoutes {
     private Consumer<String> onSlotsExhausted = name -> {};
 
     /**
-     * @param onPeerLost called for a node that has lost its registration, after its members have
+     * @param onPeerLost called for a node that has lost its registration, after its workers have
      *     left
      */
     public RemoteRoutes(
@@ -101,13 +101,13 @@ public final class RemoteRoutes {
         }
     }
 
-    /** Re-adds a peer's members at the positions that follow from its new rank. */
+    /** Re-adds a peer's workers at the positions that follow from its new rank. */
     private void reposition(Peer peer) {
-        for (RemoteSession session : new ArrayList<>(peer.members().values())) {
-            Member member = session.member();
-            Group group = member.group();
+        for (RemoteSession session : new ArrayList<>(peer.workers().values())) {
+            Worker worker = session.worker();
+            Group group = worker.group();
             SubscriptionFilter filter = new SubscriptionFilter(group.shareName(), group.filter());
-            long since = member.onlineSince();
+            long since = worker.onlineSince();
             session.leave();
             admit(peer, filter, session.clientId(), session.record(), session.joined(), since);
             withdraw(peer, session);
@@ -122,7 +122,7 @@ public final class RemoteRoutes {
         peer.record(null);
         peer.stream.incrementAndGet();
         setReachable(peer, false);
-        new ArrayList<>(peer.members().values()).forEach(session -> withdraw(peer, session));
+        new ArrayList<>(peer.workers().values()).forEach(session -> withdraw(peer, session));
         peers.unrank(peer);
         releaseSlot(peer);
         link.disconnect(peer.name());
@@ -161,13 +161,13 @@ public final class RemoteRoutes {
         }
     }
 
-    void putMember(
-            Peer peer, String group, String clientId, Registry.Entry entry, MemberRecord record) {
+    void putWorker(
+            Peer peer, String group, String clientId, Registry.Entry entry, WorkerRecord record) {
         SubscriptionFilter filter = SubscriptionFilter.parse(group);
         if (filter == null || !filter.isShared() || !peer.isLive()) {
             return;
         }
-        RemoteSession known = peer.members().get(Peer.key(group, clientId));
+        RemoteSession known = peer.workers().get(Peer.key(group, clientId));
         if (known != null
                 && known.joined() == entry.created()
                 && known.isDurable() == record.durable()) {
@@ -188,103 +188,103 @@ public final class RemoteRoutes {
             Peer peer,
             SubscriptionFilter filter,
             String clientId,
-            MemberRecord record,
+            WorkerRecord record,
             long joined,
             long since) {
         RemoteSession session = new RemoteSession(peer, clientId, joined, record);
-        Member added =
+        Worker added =
                 routes.admit(
                         filter,
                         session,
                         grant(record),
                         KeyFilter.of(record.keys()),
-                        member -> {
-                            session.member(member);
-                            member.joined(joined);
-                            member.onlineSince(since);
+                        worker -> {
+                            session.worker(worker);
+                            worker.joined(joined);
+                            worker.onlineSince(since);
                             session.syncWindow();
-                            member.group().members().admit(member, Peers.position(peer, joined));
+                            worker.group().workers().admit(worker, Peers.position(peer, joined));
                         });
-        peer.members().put(Peer.key(added.group().toString(), clientId), session);
+        peer.workers().put(Peer.key(added.group().toString(), clientId), session);
         dispatchBacklog(added.group());
     }
 
-    /** The member's node applies the other options. */
-    static Grant grant(MemberRecord record) {
+    /** The worker's node applies the other options. */
+    static Grant grant(WorkerRecord record) {
         return Grant.of(record.qos(), false, false, 0, 0).withEnrollment(record.terms());
     }
 
-    private void update(RemoteSession session, MemberRecord record, long since) {
-        Member member = session.member();
-        Group group = member.group();
-        MemberRecord before = session.record();
+    private void update(RemoteSession session, WorkerRecord record, long since) {
+        Worker worker = session.worker();
+        Group group = worker.group();
+        WorkerRecord before = session.record();
         session.update(record);
-        member.onlineSince(since);
+        worker.onlineSince(since);
         if (before.qos() != record.qos()
                 || !before.terms().equals(record.terms())
                 || !before.keys().equals(record.keys())) {
-            group.members().resubscribe(member, grant(record), KeyFilter.of(record.keys()));
+            group.workers().resubscribe(worker, grant(record), KeyFilter.of(record.keys()));
         }
-        group.members().refresh(member);
-        memberAgeChanged(member);
+        group.workers().refresh(worker);
+        workerAgeChanged(worker);
         dispatchBacklog(group);
     }
 
     /**
-     * Re-elects the active member of a failover or exclusive group after a member's age changed.
+     * Re-elects the active worker of a failover or exclusive group after a worker's age changed.
      */
-    public static void memberAgeChanged(Member member) {
-        Group group = member.group();
+    public static void workerAgeChanged(Worker worker) {
+        Group group = worker.group();
         StrategyName strategy = group.settings().choice().strategy();
         if (strategy == StrategyName.FAILOVER || strategy == StrategyName.EXCLUSIVE) {
-            group.members().refresh();
+            group.workers().refresh();
         }
     }
 
-    void removeMember(Peer peer, String group, String clientId) {
-        RemoteSession session = peer.members().get(Peer.key(group, clientId));
+    void removeWorker(Peer peer, String group, String clientId) {
+        RemoteSession session = peer.workers().get(Peer.key(group, clientId));
         if (session != null) {
             withdraw(peer, session);
         }
     }
 
     private void withdraw(Peer peer, RemoteSession session) {
-        Member member = session.member();
-        Group group = member.group();
-        peer.members().remove(Peer.key(group.toString(), session.clientId()), session);
+        Worker worker = session.worker();
+        Group group = worker.group();
+        peer.workers().remove(Peer.key(group.toString(), session.clientId()), session);
         session.leave();
-        if (routes.leave(member)) {
+        if (routes.leave(worker)) {
             node.groupEnded(group);
         } else {
             dispatchBacklog(group);
         }
     }
 
-    /** All members of a peer count as offline while the link to it is down. */
+    /** All workers of a peer count as offline while the link to it is down. */
     void setReachable(Peer peer, boolean now) {
         peer.reachable(now);
-        for (RemoteSession session : peer.members().values()) {
+        for (RemoteSession session : peer.workers().values()) {
             session.syncWindow();
-            Member member = session.member();
-            member.group().members().refresh(member);
-            dispatchBacklog(member.group());
+            Worker worker = session.worker();
+            worker.group().workers().refresh(worker);
+            dispatchBacklog(worker.group());
         }
         for (RemoteSession queues : peer.keyQueues().values()) {
             queues.syncWindow();
-            dispatchBacklog(queues.member().group());
+            dispatchBacklog(queues.worker().group());
         }
     }
 
     /**
-     * Applies a peer's credit update. The join revision is not compared: the peer may know a member
+     * Applies a peer's credit update. The join revision is not compared: the peer may know a worker
      * by an older one if its record was rewritten, and credit is only an estimate anyway.
      */
-    public void updateCredit(Peer peer, List<Frame.CreditUpdate.Credit> members, long sequence) {
-        for (Frame.CreditUpdate.Credit free : members) {
+    public void updateCredit(Peer peer, List<Frame.CreditUpdate.Credit> workers, long sequence) {
+        for (Frame.CreditUpdate.Credit free : workers) {
             RemoteSession session =
-                    free.member().equals(RemoteSession.KEY_QUEUES)
+                    free.worker().equals(RemoteSession.KEY_QUEUES)
                             ? peer.keyQueues().get(free.group())
-                            : peer.members().get(Peer.key(free.group(), free.member()));
+                            : peer.workers().get(Peer.key(free.group(), free.worker()));
             if (session != null) {
                 boolean wasOnline = session.isOnline();
                 applyEffect(session, session.updateCredit(free.free(), sequence), wasOnline);
@@ -292,7 +292,7 @@ public final class RemoteRoutes {
         }
     }
 
-    /** Resumes the peer's paused members. */
+    /** Resumes the peer's paused workers. */
     public void resume(Peer peer) {
         for (RemoteSession session : peer.resumable()) {
             boolean wasOnline = session.isOnline();
@@ -300,9 +300,9 @@ public final class RemoteRoutes {
         }
     }
 
-    /** Probes members that have had no credit for long, in case a credit update was lost. */
+    /** Probes workers that have had no credit for long, in case a credit update was lost. */
     public void probe(Peer peer) {
-        peer.members().values().forEach(this::probe);
+        peer.workers().values().forEach(this::probe);
         peer.keyQueues().values().forEach(this::probe);
     }
 
@@ -314,12 +314,12 @@ public final class RemoteRoutes {
     }
 
     private void applyEffect(RemoteSession session, Effect effect, boolean wasOnline) {
-        Member member = session.member();
-        if (wasOnline != session.isOnline() || member.groupQueuesOffline()) {
-            member.group().members().refresh(member);
+        Worker worker = session.worker();
+        if (wasOnline != session.isOnline() || worker.groupQueuesOffline()) {
+            worker.group().workers().refresh(worker);
         }
-        if (effect == Effect.CREDIT && member.group().pending() > 0) {
-            node.requestDispatch(member);
+        if (effect == Effect.CREDIT && worker.group().pending() > 0) {
+            node.requestDispatch(worker);
         }
     }
 

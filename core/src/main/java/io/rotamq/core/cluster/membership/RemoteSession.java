@@ -2,10 +2,10 @@ package io.rotamq.core.cluster.membership;
 
 import io.rotamq.core.flow.Window;
 import io.rotamq.core.link.Frame;
-import io.rotamq.core.registry.MemberRecord;
+import io.rotamq.core.registry.WorkerRecord;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
@@ -17,22 +17,22 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local proxy of a group member on another node: whether it is online, and how much credit it
- * has. The credit is an estimate that every answer corrects. All shards claim from the window.
- * Answers and registry changes are applied under the monitor, and nothing blocks while it is held.
+ * The local proxy of a worker on another node: whether it is online, and how much credit it has.
+ * The credit is an estimate that every answer corrects. All shards claim from the window. Answers
+ * and registry changes are applied under the monitor, and nothing blocks while it is held.
  *
- * <p>Each {@link Frame.Directed} carries the window's epoch, which increases when the member turns
+ * <p>Each {@link Frame.Directed} carries the window's epoch, which increases when the worker turns
  * out to be full or offline. An ordered group then dispatches nothing until every message of the
  * old epoch is answered ({@link Group#pauseDispatch}).
  */
 public final class RemoteSession implements Recipient {
-    /** After this many checks without credit, the member is sent a message anyway. */
+    /** After this many checks without credit, the worker is sent a message anyway. */
     private static final int PROBES = 5;
 
     /** What the caller must do after a change of the window. */
     public enum Effect {
         NOTHING,
-        /** The member has credit again: dispatch to it. */
+        /** The worker has credit again: dispatch to it. */
         CREDIT,
         /** Every message of an old epoch is answered: resume the group. */
         DRAINED
@@ -44,8 +44,8 @@ public final class RemoteSession implements Recipient {
     /** The limit on unanswered messages for key queues on another node. */
     public static final int KEY_QUEUE_WINDOW = 1_000;
 
-    private static final MemberRecord KEY_QUEUE_RECORD =
-            new MemberRecord(2, true, false, false, KEY_QUEUE_WINDOW, Long.MAX_VALUE, List.of());
+    private static final WorkerRecord KEY_QUEUE_RECORD =
+            new WorkerRecord(2, true, false, false, KEY_QUEUE_WINDOW, Long.MAX_VALUE, List.of());
 
     private final Peer peer;
     private final String clientId;
@@ -53,7 +53,7 @@ public final class RemoteSession implements Recipient {
     private final long generation;
     private final boolean durable;
     private final Window window = new Window();
-    private volatile MemberRecord record;
+    private volatile WorkerRecord record;
 
     /** Whether its node reported it offline, which overrides the registry record. */
     private volatile boolean reportedOffline;
@@ -82,10 +82,10 @@ public final class RemoteSession implements Recipient {
     /** Unanswered claims by earlier epoch, for ordered groups that wait for them. */
     private final Map<Long, Long> fences = new HashMap<>(0);
 
-    private @Nullable Member member;
+    private @Nullable Worker worker;
     private ToLongFunction<Message> seniority = _ -> Frame.KeyQueueMessage.NEW;
 
-    RemoteSession(Peer peer, String clientId, long joined, MemberRecord record) {
+    RemoteSession(Peer peer, String clientId, long joined, WorkerRecord record) {
         this.peer = peer;
         this.clientId = clientId;
         this.joined = joined;
@@ -96,7 +96,7 @@ public final class RemoteSession implements Recipient {
 
     /**
      * A proxy for the key queues of a group that another node owns. They accept messages and grant
-     * credit as a member does.
+     * credit as a worker does.
      *
      * @param seniority of a message that was never dispatched; called on the group's owner shard
      */
@@ -104,7 +104,7 @@ public final class RemoteSession implements Recipient {
             Peer owner, Group group, ToLongFunction<Message> seniority) {
         RemoteSession queues = new RemoteSession(owner, KEY_QUEUES, 0, KEY_QUEUE_RECORD);
         queues.seniority = seniority;
-        queues.member(new Member(group, queues, Grant.of(2, false, false, 0, 0)));
+        queues.worker(new Worker(group, queues, Grant.of(2, false, false, 0, 0)));
         queues.syncWindow();
         return queues;
     }
@@ -122,13 +122,13 @@ public final class RemoteSession implements Recipient {
         return lock != null ? Frame.KeyQueueMessage.RETURNED : seniority.applyAsLong(message);
     }
 
-    /** Sets the member, before other threads can see this session. */
-    void member(Member value) {
-        member = value;
+    /** Sets the worker, before other threads can see this session. */
+    void worker(Worker value) {
+        worker = value;
     }
 
-    public Member member() {
-        Member value = member;
+    public Worker worker() {
+        Worker value = worker;
         if (value == null) {
             throw new IllegalStateException("not a member yet");
         }
@@ -139,20 +139,20 @@ public final class RemoteSession implements Recipient {
         return peer;
     }
 
-    /** The revision at which it became a member. */
+    /** The revision at which it became a worker. */
     long joined() {
         return joined;
     }
 
     /**
      * Tells its node that window epochs have restarted. {@link #joined} cannot: the record of a
-     * persistent member outlives the registration of its node, and this object does not.
+     * persistent worker outlives the registration of its node, and this object does not.
      */
     public long generation() {
         return generation;
     }
 
-    MemberRecord record() {
+    WorkerRecord record() {
         return record;
     }
 
@@ -188,7 +188,7 @@ public final class RemoteSession implements Recipient {
 
     @Override
     public @Nullable ConnectionDetails connectionDetails() {
-        MemberRecord now = record;
+        WorkerRecord now = record;
         return isOnline()
                 ? new ConnectionDetails(peer.name(), now.window(), now.maximumPacketSize())
                 : null;
@@ -216,7 +216,7 @@ public final class RemoteSession implements Recipient {
     }
 
     /** Applies a changed registry record. The caller must refresh the group. */
-    synchronized void update(MemberRecord next) {
+    synchronized void update(WorkerRecord next) {
         record = next;
         reportedOffline = false;
         syncWindow();
@@ -267,9 +267,9 @@ public final class RemoteSession implements Recipient {
         long inFlight = granted - window.suspend() - answered;
         assert inFlight >= 0 : "more credit is free or answered than was granted";
         assert !fences.containsKey(window.epoch()) : "an epoch is fenced once";
-        if (inFlight > 0 && member().group().ordersAcrossMembers()) {
+        if (inFlight > 0 && worker().group().ordersAcrossWorkers()) {
             fences.put(window.epoch(), inFlight);
-            member().group().pauseDispatch();
+            worker().group().pauseDispatch();
         }
     }
 
@@ -321,7 +321,7 @@ public final class RemoteSession implements Recipient {
         return none && more > 0 ? Effect.CREDIT : Effect.NOTHING;
     }
 
-    /** Handles a refusal: the member is full, unless a later report gave it credit. */
+    /** Handles a refusal: the worker is full, unless a later report gave it credit. */
     public synchronized Effect refused(long epoch, long sequence) {
         if (!isCurrent(epoch)) {
             // Its node cannot queue for it either, so it is tried again only after a pause.
@@ -377,7 +377,7 @@ public final class RemoteSession implements Recipient {
     }
 
     /**
-     * Called periodically. Allows one trial message after several checks in which the member was
+     * Called periodically. Allows one trial message after several checks in which the worker was
      * full with nothing in flight, paused, or reported offline although the registry says online.
      */
     synchronized Effect probe() {

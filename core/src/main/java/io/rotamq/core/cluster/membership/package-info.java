@@ -1,4 +1,4 @@
-/** Which other nodes exist, and their routes and group members, as the registry reports them. */
+/** Which other nodes exist, and their routes and workers, as the registry reports them. */
 @NullMarked
 package io.rotamq.core.cluster.membership;
 

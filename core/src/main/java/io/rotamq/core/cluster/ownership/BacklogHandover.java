@@ -104,7 +104,7 @@ public final class BacklogHandover {
         RemoteSession target =
                 RemoteSession.ofKeyQueues(successor, group, BacklogHandover::seniority);
         successor.keyQueues().put(group.toString(), target);
-        group.handOverTo(target.member());
+        group.handOverTo(target.worker());
         shard.resumeDispatch(group);
     }
 }

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the messages that stay with local members when a group's key queues move away. Their
+ * Records the messages that stay with local workers when a group's key queues move away. Their
  * locks would not survive a crash, and their arrival numbers would put them behind what has moved.
  * Owned by the group's owner shard.
  */

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A new owner queries all other nodes, and dispatches nothing until they have answered or lost
  * their leases. A queried node sends its messages to the new owner, refuses deliveries from the
- * previous owner, hands over its own queued messages, and then reports the keys that its members
+ * previous owner, hands over its own queued messages, and then reports the keys that its workers
  * have locked. So no key is dispatched twice or out of order. The owner may change again at any
  * moment, since {@link BacklogMerge} puts the parts of a backlog together. If an owner crashes, the
  * other nodes still report their locks; its queued messages remain on its disk.
@@ -377,7 +377,7 @@ public final class KeyQueueOwnership {
         owner.keyQueues().put(state.group.toString(), remote);
         state.remoteOwner = remote;
         pause(state);
-        state.group.setKeyOwner(remote.member());
+        state.group.setKeyOwner(remote.worker());
         startForwarding(state);
     }
 

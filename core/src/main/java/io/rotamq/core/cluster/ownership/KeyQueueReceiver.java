@@ -254,7 +254,7 @@ final class KeyQueueReceiver {
             return RemoteSession.KEY_QUEUE_WINDOW;
         }
         state.peersWithoutCredit.add(peer);
-        // Fast members would empty the backlog long before the next tick.
+        // Fast workers would empty the backlog long before the next tick.
         locks().whenAtLowWater(
                         state.group,
                         () -> {

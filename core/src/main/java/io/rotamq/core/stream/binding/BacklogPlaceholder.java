@@ -1,12 +1,12 @@
 package io.rotamq.core.stream.binding;
 
 import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.function.BooleanSupplier;
 
 /**
- * A member that keeps a group from ending while it finishes the backlog from before it became
+ * A worker that keeps a group from ending while it finishes the backlog from before it became
  * durable. Without it, that backlog would be dropped when the last worker leaves. Owned by the
  * stream's shard.
  */
@@ -16,17 +16,17 @@ public final class BacklogPlaceholder {
     private final GroupHost host;
     private final EventLoop loop;
     private final BooleanSupplier draining;
-    private final Member member;
+    private final Worker worker;
 
     private BacklogPlaceholder(
             GroupHost host, SubscriptionFilter group, EventLoop loop, BooleanSupplier draining) {
         this.host = host;
         this.loop = loop;
         this.draining = draining;
-        this.member = host.routes().admitPlaceholder(group, false);
+        this.worker = host.routes().admitPlaceholder(group, false);
     }
 
-    public static void remove(GroupHost host, Member placeholder) {
+    public static void remove(GroupHost host, Worker placeholder) {
         if (host.routes().leave(placeholder)) {
             host.groupEnded(placeholder.group());
         }
@@ -44,7 +44,7 @@ public final class BacklogPlaceholder {
         if (isNeeded()) {
             loop.schedule(loop.now() + CHECK_MILLIS, this::check);
         } else {
-            // A member that has just left may be returning its deliveries.
+            // A worker that has just left may be returning its deliveries.
             host.afterEachShard(loop, this::leave);
         }
     }
@@ -53,12 +53,12 @@ public final class BacklogPlaceholder {
         if (isNeeded()) {
             check();
         } else {
-            remove(host, member);
+            remove(host, worker);
         }
     }
 
     private boolean isNeeded() {
-        return host.routes().sources().feeds(member.group().toString())
-                && (draining.getAsBoolean() || member.group().pending() > 0);
+        return host.routes().sources().feeds(worker.group().toString())
+                && (draining.getAsBoolean() || worker.group().pending() > 0);
     }
 }

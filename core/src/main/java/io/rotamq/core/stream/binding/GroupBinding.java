@@ -4,11 +4,11 @@ import io.rotamq.core.job.JobRules;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.source.GroupSource;
 import io.rotamq.core.strategy.Roster;
-import io.rotamq.core.stream.dispatch.ConsumerGroup;
-import io.rotamq.core.stream.dispatch.StreamConsumer;
+import io.rotamq.core.stream.dispatch.WorkerConnection;
+import io.rotamq.core.stream.dispatch.WorkerPool;
 import io.rotamq.core.stream.idle.WorkerActivity;
 import io.rotamq.core.stream.lease.LeaseLeader;
 import io.rotamq.core.stream.lease.LocalLeases;
@@ -27,16 +27,16 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents the local members of a share group as the consumers of a durable subscription. The group
+ * Presents the local workers of a share group as the workers of a durable subscription. The group
  * ends with its last session and may begin again, so it is looked up after each change. Owned by
  * the stream's shard, but for the calls of {@link GroupSource}.
  */
-public final class GroupBinding implements GroupSource, ConsumerGroup {
+public final class GroupBinding implements GroupSource, WorkerPool {
     public static final String NEEDS_QOS_1 =
             "a durable group needs an acknowledgement of each job: subscribe with QoS 1";
 
     /**
-     * How long deliveries from before the binding can hold the subscription up while no member
+     * How long deliveries from before the binding can hold the subscription up while no worker
      * completes one.
      */
     private static final long MAX_DRAIN_MILLIS = 30_000;
@@ -53,13 +53,13 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
     private volatile JobRules rules = JobRules.NONE;
 
     private @Nullable Group group;
-    private Map<Member, MemberConsumer> connected = Map.of();
-    private List<StreamConsumer> consumers = List.of();
+    private Map<Worker, BoundWorker> connected = Map.of();
+    private List<WorkerConnection> workers = List.of();
 
-    /** Members may still have deliveries that the group made itself. */
+    /** Workers may still have deliveries that the group made itself. */
     private boolean draining;
 
-    /** Whether the members get the plain backlog; if not, a {@code BacklogImport} takes it. */
+    /** Whether the workers get the plain backlog; if not, a {@code BacklogImport} takes it. */
     private final boolean finishesBacklog;
 
     private boolean asking;
@@ -91,72 +91,72 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
         return binding;
     }
 
-    /** Once it is bound to a live group: the backlog outlasts the group's members. Any thread. */
+    /** Once it is bound to a live group: the backlog outlasts the group's workers. Any thread. */
     public void keepBacklog() {
         if (finishesBacklog) {
             BacklogPlaceholder.join(host, filter, loop, () -> draining);
         }
     }
 
-    public static List<Member> connectedMembers(GroupHost host, SubscriptionFilter filter) {
+    public static List<Worker> connectedWorkers(GroupHost host, SubscriptionFilter filter) {
         Group found = host.routes().group(filter);
         Roster roster = found == null ? Roster.EMPTY : found.roster();
         return IntStream.range(0, roster.size())
-                .mapToObj(i -> Member.of(roster.member(i)))
-                .filter(member -> member.recipient().isLocal() && member.recipient().isOnline())
-                .filter(member -> !member.isTentative())
+                .mapToObj(i -> Worker.of(roster.worker(i)))
+                .filter(worker -> worker.recipient().isLocal() && worker.recipient().isOnline())
+                .filter(worker -> !worker.isTentative())
                 .toList();
     }
 
-    /** Answers, on that loop, whether any of the members has a delivery of the plain group. */
+    /** Answers, on that loop, whether any of the workers has a delivery of the plain group. */
     public static void askBusy(
-            GroupHost host, List<Member> members, EventLoop on, Consumer<Boolean> then) {
-        Callback.<Member, Boolean>all(
-                members,
-                (member, answer) -> {
-                    Session session = (Session) member.recipient();
+            GroupHost host, List<Worker> workers, EventLoop on, Consumer<Boolean> then) {
+        Callback.<Worker, Boolean>all(
+                workers,
+                (worker, answer) -> {
+                    Session session = (Session) worker.recipient();
                     host.loop(session.shard())
                             .execute(
                                     () ->
                                             answer.done(
                                                     session.sourceDeliveries()
-                                                            .hasGroupDeliveries(member)));
+                                                            .hasGroupDeliveries(worker)));
                 },
                 Callback.of(
                         answers -> on.execute(() -> then.accept(answers.contains(true))), _ -> {}));
     }
 
     @Override
-    public void membersChanged() {
+    public void workersChanged() {
         changed.set(true);
         wake();
     }
 
-    /** A plain group would take the PUBACK of an explicit member for the end of its job. */
+    /** A plain group would take the PUBACK of an explicit worker for the end of its job. */
     @Override
     public void unbound() {
-        connectedMembers(host, filter).forEach(member -> member.consumer(null));
+        connectedWorkers(host, filter).forEach(worker -> worker.worker(null));
         expel(
                 host,
                 filter,
-                member ->
+                worker ->
                         rules.explicit()
-                                || member.grant().explicitSettlement()
-                                || ((Session) member.recipient()).sourceDeliveries().hasLease(),
+                                || worker.grant().explicitSettlement()
+                                || ((Session) worker.recipient()).sourceDeliveries().hasLease(),
                 "the group is no longer durable, so it has no explicit settlement");
     }
 
-    /** Ends the membership and the connection of some of this node's members. Any thread. */
+    /** Ends the membership and the connection of some of this node's workers. Any thread. */
     public static void expel(
-            GroupHost host, SubscriptionFilter group, Predicate<Member> which, String reason) {
-        for (Member member : connectedMembers(host, group)) {
-            if (which.test(member)) {
-                Session session = (Session) member.recipient();
+            GroupHost host, SubscriptionFilter group, Predicate<Worker> which, String reason) {
+        for (Worker worker : connectedWorkers(host, group)) {
+            if (which.test(worker)) {
+                Session session = (Session) worker.recipient();
                 host.loop(session.shard())
                         .execute(
                                 () -> {
                                     // It may have subscribed again meanwhile.
-                                    if (which.test(member)) {
+                                    if (which.test(worker)) {
                                         session.sourceDeliveries().expel(group, reason);
                                     }
                                 });
@@ -175,37 +175,36 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
     }
 
     @Override
-    public List<StreamConsumer> consumers() {
+    public List<WorkerConnection> workers() {
         if (changed.get() && changed.getAndSet(false)) {
             group = host.routes().group(filter);
-            Map<Member, MemberConsumer> next = new LinkedHashMap<>();
-            List<Member> members = connectedMembers(host, filter);
-            if (members.stream().anyMatch(GroupBinding::hasQos0)) {
+            Map<Worker, BoundWorker> next = new LinkedHashMap<>();
+            List<Worker> groupWorkers = connectedWorkers(host, filter);
+            if (groupWorkers.stream().anyMatch(GroupBinding::hasQos0)) {
                 expel(host, filter, GroupBinding::hasQos0, NEEDS_QOS_1);
             }
-            for (Member member : members.stream().filter(each -> !hasQos0(each)).toList()) {
-                MemberConsumer known = connected.get(member);
-                next.put(member, known != null && known.isCurrent() ? known : consumerOf(member));
+            for (Worker worker : groupWorkers.stream().filter(each -> !hasQos0(each)).toList()) {
+                BoundWorker known = connected.get(worker);
+                next.put(worker, known != null && known.isCurrent() ? known : workerOf(worker));
             }
             connected = next;
-            next.values().forEach(MemberConsumer::refresh);
-            // An MQTT 3 member may have subscribed before the option was set.
-            consumers =
+            next.values().forEach(BoundWorker::refresh);
+            // An MQTT 3 worker may have subscribed before the option was set.
+            workers =
                     next.values().stream()
                             .filter(each -> each.isExplicit() || !rules.explicit())
-                            .filter(MemberConsumer::takesJobs)
-                            .map(StreamConsumer.class::cast)
+                            .filter(BoundWorker::takesJobs)
+                            .map(WorkerConnection.class::cast)
                             .toList();
         }
-        return consumers;
+        return workers;
     }
 
-    private MemberConsumer consumerOf(Member member) {
-        MemberConsumer consumer =
-                new MemberConsumer(
-                        member, () -> rules, loop, host.loop(member.recipient().shard()));
-        consumer.attachLease(this);
-        return consumer;
+    private BoundWorker workerOf(Worker worker) {
+        BoundWorker connection =
+                new BoundWorker(worker, () -> rules, loop, host.loop(worker.recipient().shard()));
+        connection.attachLease(this);
+        return connection;
     }
 
     SubscriptionFilter filter() {
@@ -221,9 +220,9 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
         leases.reportTo(report -> leader.receive(report, _ -> true, leases::confirmed));
     }
 
-    /** Such a member has subscribed before the group was durable, and could finish no job. */
-    private static boolean hasQos0(Member member) {
-        return member.grant().qos() == 0;
+    /** Such a worker has subscribed before the group was durable, and could finish no job. */
+    private static boolean hasQos0(Worker worker) {
+        return worker.grant().qos() == 0;
     }
 
     @Override
@@ -231,7 +230,7 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
         if (hasQueued()) {
             expectBacklog();
         } else if (draining && !asking) {
-            askMembers();
+            askWorkers();
         }
         return draining;
     }
@@ -246,7 +245,7 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
     public void configure(JobRules next) {
         if (!next.equals(rules)) {
             rules = next;
-            membersChanged();
+            workersChanged();
         }
     }
 
@@ -254,26 +253,26 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
     public long jobTimeMicros() {
         return Math.round(
                 connected.values().stream()
-                        .mapToLong(MemberConsumer::jobTimeMicros)
+                        .mapToLong(BoundWorker::jobTimeMicros)
                         .filter(time -> time > 0)
                         .average()
                         .orElse(0));
     }
 
     @Override
-    public Set<String> explicitConsumers() {
+    public Set<String> explicitWorkers() {
         return connected.values().stream()
-                .filter(MemberConsumer::isExplicit)
-                .map(MemberConsumer::clientId)
+                .filter(BoundWorker::isExplicit)
+                .map(BoundWorker::clientId)
                 .collect(Collectors.toSet());
     }
 
     @Override
-    public List<WorkerActivity> sampleMembers() {
-        return consumers.stream().map(each -> ((MemberConsumer) each).sample()).toList();
+    public List<WorkerActivity> sampleWorkers() {
+        return workers.stream().map(each -> ((BoundWorker) each).sample()).toList();
     }
 
-    /** Whether the group may have messages from this node that no member has taken. */
+    /** Whether the group may have messages from this node that no worker has taken. */
     public boolean hasQueued() {
         if (!finishesBacklog) {
             return false;
@@ -287,13 +286,13 @@ public final class GroupBinding implements GroupSource, ConsumerGroup {
         return pending || queuedUntil > 0;
     }
 
-    /** Members may yet get messages from the group's backlog, here or on another node. */
+    /** Workers may yet get messages from the group's backlog, here or on another node. */
     public void expectBacklog() {
         draining = true;
         drainDeadline = Long.MAX_VALUE;
     }
 
-    private void askMembers() {
+    private void askWorkers() {
         asking = true;
         long completed = group == null ? 0 : group.totals().acknowledged();
         if (completed != acknowledged || drainDeadline == Long.MAX_VALUE) {

@@ -14,7 +14,7 @@ public interface GroupHost {
 
     Routes routes();
 
-    /** Schedules the clean-up of a group whose last member has left. */
+    /** Schedules the clean-up of a group whose last worker has left. */
     void groupEnded(Group group);
 
     void requestDispatch(Group group);

@@ -1,4 +1,4 @@
-/** Presents the members of a group as the consumers of its durable subscription. */
+/** Presents the workers of a group as the workers of its durable subscription. */
 @NullMarked
 package io.rotamq.core.stream.binding;
 

@@ -7,16 +7,16 @@ import io.rotamq.mqtt.topic.SubscriptionFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands for a stream under a group's former or coming filter, so that the members there get no
+ * Stands for a stream under a group's former or coming filter, so that the workers there get no
  * live messages, which would run its jobs twice. Any thread.
  *
- * @param refusal why its members must leave; null if they may wait
+ * @param refusal why its workers must leave; null if they may wait
  */
 record ReservedFilter(GroupHost host, SubscriptionFilter name, @Nullable String refusal)
         implements GroupSource {
 
     @Override
-    public void membersChanged() {
+    public void workersChanged() {
         if (refusal != null) {
             GroupBinding.expel(host, name, _ -> true, refusal);
         }

@@ -249,7 +249,7 @@ public final class RunningChanges {
                 GroupBinding.expel(
                         host,
                         name,
-                        member -> member.grant().explicitSettlement(),
+                        worker -> worker.grant().explicitSettlement(),
                         "the group's type has changed; subscribe again");
             }
         };
@@ -298,6 +298,6 @@ public final class RunningChanges {
                 .forEach(name -> sources.unbind(name.toString()));
         reserved = next;
         currentNames = names;
-        return () -> added.forEach(ReservedFilter::membersChanged);
+        return () -> added.forEach(ReservedFilter::workersChanged);
     }
 }

@@ -197,7 +197,7 @@ final class ClusterStream {
         return Callback.of(_ -> {}, _ -> {});
     }
 
-    void withdrawConsumers() {
+    void withdrawWorkers() {
         subscriptions.values().forEach(ClusterSubscription::stop);
     }
 
@@ -218,7 +218,7 @@ final class ClusterStream {
     }
 
     private void stopServing() {
-        withdrawConsumers();
+        withdrawWorkers();
         subscriptions.clear();
         forwarders.forEach(AppendForwarder::close);
         owned.stop();
@@ -304,7 +304,7 @@ final class ClusterStream {
         }
     }
 
-    /** Lets this node's publishers and consumers use the same protocol, without encoding. */
+    /** Lets this node's publishers and workers use the same protocol, without encoding. */
     private final class Loopback implements StreamPeer {
         @Override
         public String node() {

@@ -86,7 +86,7 @@ public final class ClusterStreams implements StreamBackend {
     }
 
     /**
-     * Last step of an orderly stop: waits briefly for appends and consumers, and saves the cursors.
+     * Last step of an orderly stop: waits briefly for appends and workers, and saves the cursors.
      */
     public void leave(Runnable done) {
         node.loop.execute(() -> node.leave(done));
@@ -286,25 +286,25 @@ public final class ClusterStreams implements StreamBackend {
                                                         own.appended(),
                                                         own.partitions(),
                                                         own.subscriptions().stream()
-                                                                .map(this::withLocalConsumers)
+                                                                .map(this::withLocalWorkers)
                                                                 .toList(),
                                                         List.of(),
                                                         own.gate(),
                                                         own.keys()))));
     }
 
-    private SubscriptionStatus withLocalConsumers(SubscriptionStatus status) {
-        Set<String> remote = Set.copyOf(remoteConsumers(status.definition()));
+    private SubscriptionStatus withLocalWorkers(SubscriptionStatus status) {
+        Set<String> remote = Set.copyOf(remoteWorkers(status.definition()));
         return new SubscriptionStatus(
                 status.definition(),
-                status.consumers().stream().filter(each -> !remote.contains(each)).toList(),
+                status.workers().stream().filter(each -> !remote.contains(each)).toList(),
                 status.partitions(),
                 status.counts());
     }
 
     @Override
-    public List<String> remoteConsumers(SubscriptionDefinition subscription) {
-        return node.running.remoteConsumers(subscription);
+    public List<String> remoteWorkers(SubscriptionDefinition subscription) {
+        return node.running.remoteWorkers(subscription);
     }
 
     @Override
@@ -315,7 +315,7 @@ public final class ClusterStreams implements StreamBackend {
     /** Its partitions serve the other nodes until it {@linkplain #leave leaves}. */
     @Override
     public void stop() {
-        node.withdrawConsumers();
+        node.withdrawWorkers();
     }
 
     private void operate(StreamDefinition definition, Consumer<RemoteOperations> operation) {

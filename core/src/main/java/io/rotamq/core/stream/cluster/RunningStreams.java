@@ -45,9 +45,9 @@ final class RunningStreams {
     }
 
     /** Any thread. */
-    List<String> remoteConsumers(SubscriptionDefinition definition) {
+    List<String> remoteWorkers(SubscriptionDefinition definition) {
         ClusterSubscription subscription = subscriptions.get(definition.id());
-        return subscription == null ? List.of() : subscription.remoteConsumers();
+        return subscription == null ? List.of() : subscription.remoteWorkers();
     }
 
     /** Groups get live messages again before capturing ends, and the reverse. */
@@ -150,7 +150,7 @@ final class RunningStreams {
         // Posted first, so that "latest" lies before every message that bypasses the group.
         stream.post(() -> stream.update(record.stream(), added, cutover, then));
         bindings.forEach(streams.host().routes().sources()::bind);
-        bindings.values().forEach(GroupBinding::membersChanged);
+        bindings.values().forEach(GroupBinding::workersChanged);
         live.forEach(GroupBinding::keepBacklog);
         before.missing(record.stream()).forEach(each -> streams.imports().start(each, cutover));
         if (cutover != null) {

@@ -48,7 +48,7 @@ public final class SlotLeaderships {
         return places.isEmpty() ? null : led.get(places.get(partition).slot());
     }
 
-    /** Begins to open partitions, once this node knows the consumers of the others. */
+    /** Begins to open partitions, once this node knows the workers of the others. */
     void serve() {
         serving = true;
         streams.forEach(this::introduce);

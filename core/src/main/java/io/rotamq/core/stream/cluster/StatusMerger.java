@@ -55,7 +55,7 @@ record StatusMerger(StreamDefinition stream, StreamPeers peers, Map<String, Stre
     }
 
     private SubscriptionStatus subscription(SubscriptionDefinition definition) {
-        Set<String> consumers = new LinkedHashSet<>();
+        Set<String> workers = new LinkedHashSet<>();
         Map<Integer, SubscriptionStatus.Progress> partitions = new TreeMap<>();
         Map<SubscriptionCounter, Long> counts = new EnumMap<>(SubscriptionCounter.class);
         List<JobStatus> jobs = new ArrayList<>();
@@ -63,7 +63,7 @@ record StatusMerger(StreamDefinition stream, StreamPeers peers, Map<String, Stre
                 (node, part) -> {
                     for (SubscriptionStatus status : part.subscriptions()) {
                         if (status.definition().id() == definition.id()) {
-                            consumers.addAll(status.consumers());
+                            workers.addAll(status.workers());
                             jobs.add(status.jobs());
                             status.partitions()
                                     .forEach(each -> put(partitions, each.partition(), node, each));
@@ -76,7 +76,7 @@ record StatusMerger(StreamDefinition stream, StreamPeers peers, Map<String, Stre
                 });
         return new SubscriptionStatus(
                 definition,
-                List.copyOf(consumers),
+                List.copyOf(workers),
                 List.copyOf(partitions.values()),
                 counts,
                 jobs.stream().reduce(JobStatus.NONE, (a, b) -> a.plus(b, definition.type())));

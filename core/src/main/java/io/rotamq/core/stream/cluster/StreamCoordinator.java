@@ -125,8 +125,8 @@ final class StreamCoordinator implements PeerSessions.Listener {
                 });
     }
 
-    void withdrawConsumers() {
-        streams.values().forEach(each -> each.post(each::withdrawConsumers));
+    void withdrawWorkers() {
+        streams.values().forEach(each -> each.post(each::withdrawWorkers));
     }
 
     void leave(Runnable done) {

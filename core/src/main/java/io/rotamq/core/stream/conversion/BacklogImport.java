@@ -4,7 +4,7 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.stream.binding.BacklogPlaceholder;
 import io.rotamq.core.stream.binding.GroupBinding;
 import io.rotamq.core.stream.binding.GroupHost;
@@ -38,7 +38,7 @@ public final class BacklogImport {
     private static final long POLL_MILLIS = 20;
     private static final long GATE_POLL_MILLIS = 1;
 
-    /** How long plain deliveries can delay the start while no member completes one. */
+    /** How long plain deliveries can delay the start while no worker completes one. */
     private static final long MAX_IDLE_MILLIS = 30_000;
 
     /** Longer than the adoption of a lost node. */
@@ -55,7 +55,7 @@ public final class BacklogImport {
     private final EventLoop loop;
     private final SubscriptionFilter group;
     private final BacklogAppender appender;
-    private final Member placeholder;
+    private final Worker placeholder;
     private final Group live;
     private final Nodes others;
 
@@ -79,7 +79,7 @@ public final class BacklogImport {
     }
 
     /**
-     * From now on the group exists, also for the recovery, and its members get nothing from its
+     * From now on the group exists, also for the recovery, and its workers get nothing from its
      * backlog.
      */
     BacklogImport(
@@ -198,7 +198,7 @@ public final class BacklogImport {
                 return;
             }
         } else if (!appending) {
-            awaitMembers(now);
+            awaitWorkers(now);
         } else if (importing
                 && now.jobs() == 0
                 && now.remaining() <= 2L * BacklogAppender.MAX_BATCH) {
@@ -223,7 +223,7 @@ public final class BacklogImport {
     }
 
     /** Without key locks, a delivery that returned would follow later messages of its key. */
-    private void awaitMembers(ImportProgress now) {
+    private void awaitWorkers(ImportProgress now) {
         if (now.acknowledged() > total.acknowledged()) {
             deadline = loop.now() + MAX_IDLE_MILLIS;
         }
@@ -265,10 +265,10 @@ public final class BacklogImport {
     /** This node's progress. Called and answered on the stream's shard. */
     void measure(Callback<ImportProgress> then) {
         boolean open = queuing;
-        boolean asksMembers = !appending && awaitsDeliveries();
+        boolean asksWorkers = !appending && awaitsDeliveries();
         GroupBinding.askBusy(
                 host,
-                asksMembers ? GroupBinding.connectedMembers(host, group) : List.of(),
+                asksWorkers ? GroupBinding.connectedWorkers(host, group) : List.of(),
                 appender.loop(),
                 busy -> {
                     ImportProgress own = onOwnerShard(busy, open);

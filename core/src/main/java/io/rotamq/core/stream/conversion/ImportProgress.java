@@ -8,7 +8,7 @@ import io.rotamq.core.stream.peer.Encoder;
  *
  * @param remaining the messages that the stream has yet to commit
  * @param jobs the plain deliveries and retries that the import waits for
- * @param acknowledged rises while members complete plain deliveries
+ * @param acknowledged rises while workers complete plain deliveries
  * @param inTransit messages may be on their way between nodes
  * @param queuing publishes may still enter the backlog
  */

@@ -162,7 +162,7 @@ public final class DeadLetters {
                                 event ->
                                         DispatchTrace.describe(
                                                         event, job.dispatcher(), job.offset())
-                                                .client(letter.failure().consumer()));
+                                                .client(letter.failure().worker()));
                         finish(job, record, id);
                     } else {
                         retry(job);
@@ -178,7 +178,7 @@ public final class DeadLetters {
         return new Failure(
                 failure.attempts(),
                 failure.reason(),
-                failure.consumer().isEmpty() ? last.worker() : failure.consumer(),
+                failure.worker().isEmpty() ? last.worker() : failure.worker(),
                 true,
                 failure.detail().isEmpty() ? last.error() : failure.detail());
     }

@@ -13,7 +13,7 @@ import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
 import java.nio.ByteBuffer;
 
-/** Adds the user properties that tell a consumer about its job and where that is in the stream. */
+/** Adds the user properties that tell a worker about its job and where that is in the stream. */
 final class DeliveryProperties {
     private static final byte[] OFFSET = "offset".getBytes(UTF_8);
     private static final byte[] KEY = "key".getBytes(UTF_8);
@@ -54,7 +54,7 @@ final class DeliveryProperties {
      * The publisher's properties come first, unchanged [MQTT-3.3.2-18]; an equal {@code key} is not
      * repeated.
      */
-    byte[] of(StreamRecord record, int attempt, StreamConsumer to) {
+    byte[] of(StreamRecord record, int attempt, WorkerConnection to) {
         byte[] published = RedrivenJob.published(record);
         byte[] offset = Long.toString(record.offset()).getBytes(UTF_8);
         byte[] key = record.keyBytes();

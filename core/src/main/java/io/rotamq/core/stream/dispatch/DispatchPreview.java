@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a durable subscription would do with a new record of one key and partition.
  *
- * @param next the consumer in charge, or whose turn it is; null if there is none
+ * @param next the worker in charge, or whose turn it is; null if there is none
  * @param blocked whether earlier records would hold it up
  */
 public record DispatchPreview(
@@ -17,9 +17,9 @@ public record DispatchPreview(
         @Nullable Entry next,
         boolean blocked,
         long lag,
-        List<Entry> consumers) {
+        List<Entry> workers) {
     /**
-     * A connected consumer.
+     * A connected worker.
      *
      * @param node null if it is on this one
      */
@@ -28,26 +28,26 @@ public record DispatchPreview(
 
     static DispatchPreview of(PartitionDispatcher dispatcher, String key, boolean held) {
         SubscriptionDefinition definition = dispatcher.context.definition();
-        Consumers consumers = dispatcher.context.consumers;
+        ConnectedWorkers workers = dispatcher.context.workers;
         boolean keyed = definition.type() == SubscriptionType.KEY_SHARED;
-        ConsumerState next =
+        WorkerState next =
                 switch (definition.type()) {
-                    case SHARED -> consumers.peekNext();
-                    case EXCLUSIVE, FAILOVER -> dispatcher.activeConsumer();
+                    case SHARED -> workers.peekNext();
+                    case EXCLUSIVE, FAILOVER -> dispatcher.activeWorker();
                     case KEY_SHARED -> ((KeyDispatcher) dispatcher).workerFor(key);
                 };
-        Function<ConsumerState, Entry> entry =
+        Function<WorkerState, Entry> entry =
                 each ->
                         new Entry(
-                                each.consumer.clientId(),
-                                each.consumer.node(),
+                                each.worker.clientId(),
+                                each.worker.node(),
                                 each.hasCredit(),
-                                !keyed || each.consumer.keys().matches(key));
+                                !keyed || each.worker.keys().matches(key));
         return new DispatchPreview(
                 definition,
                 next == null ? null : entry.apply(next),
                 held || dispatcher.blocks(key),
                 dispatcher.reader.lag(),
-                consumers.all().stream().map(entry).toList());
+                workers.all().stream().map(entry).toList());
     }
 }

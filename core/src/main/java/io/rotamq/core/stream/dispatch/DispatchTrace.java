@@ -17,7 +17,7 @@ final class DispatchTrace {
     private DispatchTrace() {}
 
     static void chose(RecordDelivery delivery, TopicName topic) {
-        StreamConsumer to = delivery.consumer.consumer;
+        WorkerConnection to = delivery.worker.worker;
         SubscriptionContext context = delivery.dispatcher.context;
         Tracer tracer = context.loop.meter().tracer();
         if (!tracer.watches(topic, to.clientId())) {
@@ -61,7 +61,7 @@ final class DispatchTrace {
         long streamId = partition.streamId(delivery.offset, delivery.dispatcher.context.streamId());
         RedrivenJob redriven = delivery.redriven;
         return describe(event, delivery.dispatcher, delivery.offset)
-                .client(delivery.consumer.consumer.clientId())
+                .client(delivery.worker.worker.clientId())
                 .with(
                         Field.JOB,
                         (redriven == null

@@ -44,7 +44,7 @@ public final class DurableSubscription {
 
     private final SubscriptionContext context;
 
-    private final ConsumerGroup group;
+    private final WorkerPool group;
     private final InFlight deliveries;
     private final DeadLetters deadLetters;
 
@@ -63,7 +63,7 @@ public final class DurableSubscription {
     public DurableSubscription(
             StreamDefinition stream,
             SubscriptionDefinition definition,
-            ConsumerGroup group,
+            WorkerPool group,
             EventLoop loop,
             DeadLetterSink sink,
             ParkingPolicy parking,
@@ -292,10 +292,10 @@ public final class DurableSubscription {
     }
 
     private void dispatch() {
-        refreshConsumers();
+        refreshWorkers();
         awaitsBacklog = group.hasBacklog();
         if (context.definition().change() != null
-                && (context.definition().paused() || context.consumers.all().isEmpty())) {
+                && (context.definition().paused() || context.workers.all().isEmpty())) {
             // Passes the records that are no jobs, so that a change does not wait for those.
             context.readClocks();
             dispatchers.forEach(each -> each.reader.peek(context.wake));
@@ -336,8 +336,8 @@ public final class DurableSubscription {
                 && dispatcher.claims.isReady();
     }
 
-    private void refreshConsumers() {
-        if (context.consumers.update(group)) {
+    private void refreshWorkers() {
+        if (context.workers.update(group)) {
             dispatchers.forEach(PartitionDispatcher::rebalance);
             dispatchers.forEach(each -> each.claims.refresh());
         }
@@ -410,7 +410,7 @@ public final class DurableSubscription {
     public long neededFrom(Partition partition) {
         PartitionDispatcher dispatcher = find(partition);
         return dispatcher == null
-                        || context.consumers.all().isEmpty()
+                        || context.workers.all().isEmpty()
                         || context.definition().paused()
                 ? partition.end()
                 : dispatcher.reader.neededFrom();
@@ -418,7 +418,7 @@ public final class DurableSubscription {
 
     /** Changes nothing; empty unless this node serves the partition. */
     public Optional<DispatchPreview> preview(int partition, String key) {
-        refreshConsumers();
+        refreshWorkers();
         return Optional.ofNullable(byPartition[partition])
                 .map(each -> DispatchPreview.of(each, key, awaitsBacklog || !mayDispatch(each)));
     }
@@ -434,10 +434,10 @@ public final class DurableSubscription {
     }
 
     public SubscriptionStatus status() {
-        refreshConsumers();
+        refreshWorkers();
         return new SubscriptionStatus(
                 context.definition(),
-                context.consumers.all().stream().map(each -> each.consumer.clientId()).toList(),
+                context.workers.all().stream().map(each -> each.worker.clientId()).toList(),
                 dispatchers.stream()
                         .map(each -> each.progress().with(jobs(each).failing()))
                         .toList(),

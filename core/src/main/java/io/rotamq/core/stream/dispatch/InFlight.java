@@ -59,10 +59,10 @@ final class InFlight {
     RecordDelivery begin(
             PartitionDispatcher dispatcher,
             long offset,
-            ConsumerState consumer,
+            WorkerState worker,
             @Nullable KeyQueue key) {
         RecordDelivery delivery =
-                new RecordDelivery(this, dispatcher, offset, consumer, key, context.now);
+                new RecordDelivery(this, dispatcher, offset, worker, key, context.now);
         delivery.lastSuccess = context.lastSuccess;
         delivery.previous = newest;
         if (newest == null) {
@@ -106,9 +106,8 @@ final class InFlight {
     /** Takes the result of a job that is not running any more. */
     void conclude(RecordDelivery delivery, JobResult result) {
         JobResult.Kind kind = result.kind();
-        ConsumerState consumer = delivery.consumer;
-        consumer.silent =
-                kind == JobResult.Kind.UNRESPONSIVE || (consumer.silent && !kind.isAnswer());
+        WorkerState worker = delivery.worker;
+        worker.silent = kind == JobResult.Kind.UNRESPONSIVE || (worker.silent && !kind.isAnswer());
         context.wake.run();
         if (!end(delivery)) {
             late(delivery, result);
@@ -156,13 +155,13 @@ final class InFlight {
 
     private void acknowledged(RecordDelivery delivery) {
         context.succeeded();
-        delivery.consumer.failing = false;
+        delivery.worker.failing = false;
         delivery.dispatcher.reader.progress.done(
                 delivery.offset,
                 context.definition().type() == SubscriptionType.KEY_SHARED
                         ? Objects.requireNonNull(delivery.keyText())
                         : "",
-                delivery.consumer.consumer.checkpointName());
+                delivery.worker.worker.checkpointName());
         delivery.dispatcher.finish(delivery);
     }
 
@@ -172,7 +171,7 @@ final class InFlight {
         PartitionDispatcher dispatcher = delivery.dispatcher;
         boolean ends = kind == JobResult.Kind.ACKNOWLEDGED || kind == JobResult.Kind.DEAD;
         if (kind.isTimeout()) {
-            delivery.consumer.consumer.supersede(delivery); // by a seek or a change of type
+            delivery.worker.worker.supersede(delivery); // by a seek or a change of type
             return;
         }
         boolean awaited = dispatcher.retries.answered(delivery);
@@ -193,10 +192,10 @@ final class InFlight {
 
     /** A node of the first release with streams reports all deliveries as lost, oldest first. */
     private void lost(RecordDelivery delivery, JobResult result) {
-        ConsumerState consumer = delivery.consumer;
+        WorkerState worker = delivery.worker;
         PartitionDispatcher dispatcher = delivery.dispatcher;
         boolean likeliest = result.kind() == JobResult.Kind.LOST;
-        consumer.lost |= delivery.lease == null;
+        worker.lost |= delivery.lease == null;
         if ((likeliest || result.isAmongOthers()) && dispatcher.isRetained(delivery.offset)) {
             dispatcher.reader.cursor.countLoss(delivery.offset);
         }
@@ -204,8 +203,8 @@ final class InFlight {
         boolean uncertain =
                 result.isAmongOthers()
                         && dispatcher.suspicion(delivery.offset) == Suspicion.LAST_ATTEMPT;
-        if (likeliest && !uncertain && (!consumer.charged || delivery.lease != null)) {
-            consumer.charged = true;
+        if (likeliest && !uncertain && (!worker.charged || delivery.lease != null)) {
+            worker.charged = true;
             fail(delivery, FailureReason.DISCONNECTED, result);
             return;
         }
@@ -252,8 +251,7 @@ final class InFlight {
         PartitionDispatcher dispatcher = delivery.dispatcher;
         context.loop.execute(
                 () -> {
-                    if (!dispatcher.isClosed()
-                            && delivery.consumer.consumer.checkpointName() != null) {
+                    if (!dispatcher.isClosed() && delivery.worker.worker.checkpointName() != null) {
                         context.loop
                                 .meter()
                                 .event(
@@ -316,7 +314,7 @@ final class InFlight {
                             context,
                             describe(delivery) + ", failure " + failures + ": " + reason.label());
         }
-        delivery.consumer.failing = true;
+        delivery.worker.failing = true;
         routeRetry(delivery);
         dispatcher.retries.releaseAfter(
                 delivery,
@@ -331,9 +329,7 @@ final class InFlight {
         RetryRule overdue = delivery.dispatcher.retries.ruleOfOverdue(delivery.offset);
         delivery.dispatcher.failed(
                 delivery,
-                overdue == null
-                        ? new RetryRule.Avoid(delivery.consumer.consumer.clientId())
-                        : overdue);
+                overdue == null ? new RetryRule.Avoid(delivery.worker.worker.clientId()) : overdue);
     }
 
     private FailedAttempt attempt(
@@ -341,7 +337,7 @@ final class InFlight {
             Cursor.Attempts attempts,
             FailureReason reason,
             JobResult result) {
-        String worker = delivery.consumer.consumer.clientId();
+        String worker = delivery.worker.worker.clientId();
         String error =
                 switch (reason) {
                     case DISCONNECTED -> ErrorText.CONNECTION_LOST;
@@ -421,7 +417,7 @@ final class InFlight {
                 + ", offset "
                 + delivery.offset
                 + ", consumer "
-                + delivery.consumer.consumer.clientId();
+                + delivery.worker.worker.clientId();
     }
 
     /** False if the attempt had ended already, or a seek has made it meaningless. */

@@ -30,14 +30,14 @@ final class JobStatistics {
         long now = context.loop.now();
         List<RecordDelivery> running =
                 deliveries.stream().filter(each -> !each.dispatcher.isClosed()).toList();
-        Map<ConsumerState, List<RecordDelivery>> byConsumer =
-                running.stream().collect(Collectors.groupingBy(each -> each.consumer));
-        Set<ConsumerState> active =
+        Map<WorkerState, List<RecordDelivery>> byWorker =
+                running.stream().collect(Collectors.groupingBy(each -> each.worker));
+        Set<WorkerState> active =
                 dispatchers.stream()
-                        .map(PartitionDispatcher::activeConsumer)
+                        .map(PartitionDispatcher::activeWorker)
                         .filter(Objects::nonNull)
                         .collect(Collectors.toSet());
-        Set<String> explicit = context.group.explicitConsumers();
+        Set<String> explicit = context.group.explicitWorkers();
         SubscriptionType type = context.definition().type();
         boolean hasStandby =
                 type == SubscriptionType.EXCLUSIVE || type == SubscriptionType.FAILOVER;
@@ -49,13 +49,13 @@ final class JobStatistics {
                 context.group.jobTimeMicros(),
                 type == SubscriptionType.EXCLUSIVE ? Math.min(1, runnable) : runnable,
                 running.stream().limit(JobStatus.LISTED).map(each -> describe(each, now)).toList(),
-                context.consumers.all().stream()
+                context.workers.all().stream()
                         .map(
                                 each -> {
                                     List<RecordDelivery> own =
-                                            byConsumer.getOrDefault(each, List.of());
-                                    String clientId = each.consumer.clientId();
-                                    return new JobStatus.ConsumerJobs(
+                                            byWorker.getOrDefault(each, List.of());
+                                    String clientId = each.worker.clientId();
+                                    return new JobStatus.WorkerJobs(
                                             clientId,
                                             own.size(),
                                             own.isEmpty() ? 0 : now - own.getFirst().sentAt,
@@ -105,10 +105,10 @@ final class JobStatistics {
         if (!isSampled(context)) {
             context.sampler.clear();
         } else if (context.sampler.isDue(now)) {
-            List<WorkerActivity> samples = new ArrayList<>(context.group.sampleMembers());
-            List<ConsumerState> owners = context.consumers.all();
+            List<WorkerActivity> samples = new ArrayList<>(context.group.sampleWorkers());
+            List<WorkerState> owners = context.workers.all();
             for (int i = 0; i < owners.size(); i++) {
-                StreamConsumer owner = owners.get(i).consumer;
+                WorkerConnection owner = owners.get(i).worker;
                 if (hasAvailableKey(dispatchers, i)) {
                     samples.add(WorkerActivity.awaitedNow(owner.clientId(), owner.keys().globs()));
                 }
@@ -204,7 +204,7 @@ final class JobStatistics {
                 reader.partition.index(),
                 delivery.offset,
                 delivery.dispatcher instanceof KeyDispatcher ? delivery.keyText() : null,
-                delivery.consumer.consumer.clientId(),
+                delivery.worker.worker.clientId(),
                 reader.cursor.attempts(delivery.offset).deliveries() + 1,
                 now - delivery.sentAt);
     }

@@ -95,7 +95,7 @@ final class KeyDispatcher extends PartitionDispatcher {
             if (queue == null) {
                 return false;
             }
-            ConsumerState worker = owner.choose(queue.retryRule);
+            WorkerState worker = owner.choose(queue.retryRule);
             if (worker == null && queue.retryRule != null && owner.hasCredit()) {
                 queues.setAside(queue);
                 limitWait(queue);
@@ -158,7 +158,7 @@ final class KeyDispatcher extends PartitionDispatcher {
     }
 
     /** Who would get a new job of the key; under {@code hash} also if it has no credit. */
-    @Nullable ConsumerState workerFor(String key) {
+    @Nullable WorkerState workerFor(String key) {
         int index = owners.indexOf(key);
         if (index < 0) {
             return null;
@@ -198,7 +198,7 @@ final class KeyDispatcher extends PartitionDispatcher {
                         && !reader.cursor.isDelayed(queue.head())
                         && availableTo(owner) == 0
                         && !context.pace.isLimited();
-        ConsumerState worker = isNext ? owners.get(owner).choose(null) : null;
+        WorkerState worker = isNext ? owners.get(owner).choose(null) : null;
         if (worker != null && worker.claim()) {
             sendHead(queue, record, worker);
         } else {
@@ -206,11 +206,11 @@ final class KeyDispatcher extends PartitionDispatcher {
         }
     }
 
-    private void sendHead(KeyQueue queue, StreamRecord record, ConsumerState consumer) {
+    private void sendHead(KeyQueue queue, StreamRecord record, WorkerState worker) {
         assert record.offset() == queue.head() && reader.cursor.isUnacknowledged(queue.head());
         assert !isHeld(queue.key) && !reader.cursor.isDelayed(queue.head());
         queue.become(KeyQueue.State.IN_FLIGHT);
-        send(record, consumer, queue);
+        send(record, worker, queue);
     }
 
     private boolean isHeld(String key) {
@@ -273,7 +273,7 @@ final class KeyDispatcher extends PartitionDispatcher {
 
     @Override
     void rebalance() {
-        KeyOwners current = context.consumers.owners(context.definition().usesAnyFreeWorker());
+        KeyOwners current = context.workers.owners(context.definition().usesAnyFreeWorker());
         boolean changed = current != owners;
         int count = changed ? current.size() : available.size();
         if (changed) {

@@ -6,7 +6,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consumers that may get a key's next job, and the choice among them.
+ * The workers that may get a key's next job, and the choice among them.
  *
  * <p>A worker states its slots. Guessing them from its load would let one long job keep the
  * worker's other keys waiting.
@@ -15,18 +15,18 @@ final class KeyOwner {
     /** Whether a retry under that rule could be sent now. */
     final Predicate<RetryRule> isFree = rule -> choose(rule) != null;
 
-    private final ConsumerState[] workers;
+    private final WorkerState[] workers;
 
-    KeyOwner(List<ConsumerState> workers) {
-        this.workers = workers.toArray(ConsumerState[]::new);
+    KeyOwner(List<WorkerState> workers) {
+        this.workers = workers.toArray(WorkerState[]::new);
     }
 
-    List<ConsumerState> workers() {
+    List<WorkerState> workers() {
         return List.of(workers);
     }
 
     boolean hasCredit() {
-        for (ConsumerState each : workers) {
+        for (WorkerState each : workers) {
             if (each.hasCredit()) {
                 return true;
             }
@@ -40,13 +40,13 @@ final class KeyOwner {
      * @param rule for a retry; unless it keeps suspects apart, it does not count if it allows none
      *     of these workers
      */
-    @Nullable ConsumerState choose(@Nullable RetryRule rule) {
+    @Nullable WorkerState choose(@Nullable RetryRule rule) {
         RetryRule binding =
                 rule instanceof RetryRule.Isolated || (rule != null && allowsAny(rule))
                         ? rule
                         : null;
-        ConsumerState best = null;
-        for (ConsumerState each : workers) {
+        WorkerState best = null;
+        for (WorkerState each : workers) {
             if ((best == null || precedes(each, best, rule != null))
                     && (binding == null || each.isAllowedBy(binding))
                     && each.hasCredit()) {
@@ -57,7 +57,7 @@ final class KeyOwner {
     }
 
     private boolean allowsAny(RetryRule rule) {
-        for (ConsumerState each : workers) {
+        for (WorkerState each : workers) {
             if (each.isAllowedBy(rule)) {
                 return true;
             }
@@ -66,7 +66,7 @@ final class KeyOwner {
     }
 
     /** Broken workers are always free, so two of them would pass a retry back and forth. */
-    private static boolean precedes(ConsumerState one, ConsumerState other, boolean retry) {
+    private static boolean precedes(WorkerState one, WorkerState other, boolean retry) {
         if (retry && one.failing != other.failing) {
             return other.failing;
         }

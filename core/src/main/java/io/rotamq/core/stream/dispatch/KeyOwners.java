@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Says whose a key is, for one set of consumers. Under the affinity {@code hash} each consumer is
- * an owner. Under {@code none} a key's owner is all consumers that accept it: there is one for each
+ * Says whose a key is, for one set of workers. Under the affinity {@code hash} each worker is an
+ * owner. Under {@code none} a key's owner is all workers that accept it: there is one for each
  * distinct key filter, and one is added for each overlap of filters that a key turns up in.
  */
 final class KeyOwners {
-    /** Beyond so many, a key in a further overlap goes to the consumers of its first filter. */
+    /** Beyond so many, a key in a further overlap goes to the workers of its first filter. */
     private static final int MAX_OVERLAPS = 256;
 
-    private final List<ConsumerState> consumers;
+    private final List<WorkerState> workers;
     private final boolean anyFreeWorker;
     private final List<KeyOwner> owners = new ArrayList<>();
 
@@ -29,28 +29,27 @@ final class KeyOwners {
 
     private final Map<BitSet, Integer> overlaps = new HashMap<>();
 
-    KeyOwners(List<ConsumerState> consumers, boolean anyFreeWorker) {
-        this.consumers = consumers;
+    KeyOwners(List<WorkerState> workers, boolean anyFreeWorker) {
+        this.workers = workers;
         this.anyFreeWorker = anyFreeWorker;
         if (!anyFreeWorker) {
-            consumers.forEach(each -> owners.add(new KeyOwner(List.of(each))));
+            workers.forEach(each -> owners.add(new KeyOwner(List.of(each))));
             return;
         }
-        Map<Set<String>, List<ConsumerState>> byFilter = new LinkedHashMap<>();
-        for (ConsumerState each : consumers) {
-            byFilter.computeIfAbsent(
-                            Set.copyOf(each.consumer.keys().globs()), _ -> new ArrayList<>())
+        Map<Set<String>, List<WorkerState>> byFilter = new LinkedHashMap<>();
+        for (WorkerState each : workers) {
+            byFilter.computeIfAbsent(Set.copyOf(each.worker.keys().globs()), _ -> new ArrayList<>())
                     .add(each);
         }
-        for (List<ConsumerState> alike : byFilter.values()) {
-            filters.add(alike.getFirst().consumer.keys());
+        for (List<WorkerState> alike : byFilter.values()) {
+            filters.add(alike.getFirst().worker.keys());
             owners.add(new KeyOwner(alike));
         }
     }
 
     @SuppressWarnings("ReferenceEquality") // the same list means no change
-    boolean isOf(List<ConsumerState> current, boolean anyFree) {
-        return consumers == current && anyFreeWorker == anyFree;
+    boolean isOf(List<WorkerState> current, boolean anyFree) {
+        return workers == current && anyFreeWorker == anyFree;
     }
 
     /** Whether the affinity is {@code none}. */
@@ -76,10 +75,10 @@ final class KeyOwners {
         long hash = Rendezvous.hash(key);
         int owner = DeferredRecords.NO_OWNER;
         long greatest = Long.MIN_VALUE;
-        for (int i = 0; i < consumers.size(); i++) {
-            ConsumerState each = consumers.get(i);
+        for (int i = 0; i < workers.size(); i++) {
+            WorkerState each = workers.get(i);
             long weight = Rendezvous.weight(hash, each.hash);
-            if (weight >= greatest && each.consumer.keys().matches(key)) {
+            if (weight >= greatest && each.worker.keys().matches(key)) {
                 owner = i;
                 greatest = weight;
             }
@@ -111,7 +110,7 @@ final class KeyOwners {
     }
 
     private int add(BitSet overlap) {
-        List<ConsumerState> all = new ArrayList<>();
+        List<WorkerState> all = new ArrayList<>();
         overlap.stream().forEach(index -> all.addAll(owners.get(index).workers()));
         owners.add(new KeyOwner(all));
         return owners.size() - 1;

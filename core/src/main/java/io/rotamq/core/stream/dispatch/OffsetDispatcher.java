@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  * failover}.
  */
 final class OffsetDispatcher extends PartitionDispatcher {
-    /** Beyond so many delayed records, a retry may go to the consumer that failed it. */
+    /** Beyond so many delayed records, a retry may go to the worker that failed it. */
     private static final int MAX_REMEMBERED = 1_024;
 
     /** With so many pages of due jobs available, the others stay on disk. */
     private static final int MAX_DUE_PAGES = 4;
 
     /** An available record, and who had its last attempt, if that is known. */
-    private record Retry(long offset, @Nullable ConsumerState consumer) {}
+    private record Retry(long offset, @Nullable WorkerState worker) {}
 
     private final PriorityQueue<Retry> failed =
             new PriorityQueue<>(Comparator.comparingLong(Retry::offset));
@@ -31,20 +31,18 @@ final class OffsetDispatcher extends PartitionDispatcher {
     /** Only with {@code shared}; the other types keep the order. */
     private final RetryRotation<Retry> rotation = new RetryRotation<>();
 
-    /**
-     * Only with {@code shared}: they wait for a consumer that runs no other, and hold up no job.
-     */
+    /** Only with {@code shared}: they wait for a worker that runs no other, and hold up no job. */
     private final TreeSet<Long> suspects = new TreeSet<>();
 
-    private final TreeMap<Long, ConsumerState> delayedBy = new TreeMap<>();
+    private final TreeMap<Long, WorkerState> delayedBy = new TreeMap<>();
 
-    /** Who has the records in flight, for the types with one active consumer. */
-    private @Nullable ConsumerState holder;
+    /** Who has the records in flight, for the types with one active worker. */
+    private @Nullable WorkerState holder;
 
-    /** The record that last found no consumer; it is not loaded again until it can be sent. */
+    /** The record that last found no worker; it is not loaded again until it can be sent. */
     private long waiting = -1;
 
-    /** A consumer still has a delivery from an earlier leader. */
+    /** A worker still has a delivery from an earlier leader. */
     private boolean held;
 
     OffsetDispatcher(
@@ -63,7 +61,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
         long head = failed.isEmpty() ? reader.cursor.peek() : failed.element().offset;
         boolean rotates = failed.isEmpty() && !rotation.isEmpty();
         if ((head == waiting || rotates)
-                && !maySend(failed.isEmpty() ? null : failed.element().consumer)) {
+                && !maySend(failed.isEmpty() ? null : failed.element().worker)) {
             return false;
         }
         for (int i = 0; i < QUANTUM; i++) {
@@ -76,8 +74,8 @@ final class OffsetDispatcher extends PartitionDispatcher {
 
     /** False if it has to wait. */
     private boolean sendSuspect(long offset) {
-        ConsumerState consumer = context.consumers.freeOfSuspects();
-        if (consumer == null || !context.pace.admits()) {
+        WorkerState worker = context.workers.freeOfSuspects();
+        if (worker == null || !context.pace.admits()) {
             return false;
         }
         StreamRecord record = load(offset);
@@ -89,11 +87,11 @@ final class OffsetDispatcher extends PartitionDispatcher {
             reader.cursor.acknowledge(offset);
             return true;
         }
-        if (!consumer.claim()) {
+        if (!worker.claim()) {
             return false;
         }
         withdraw(offset);
-        send(record, consumer, null);
+        send(record, worker, null);
         return true;
     }
 
@@ -120,14 +118,14 @@ final class OffsetDispatcher extends PartitionDispatcher {
         if (record == null || cursor.isDelayed(record.offset())) {
             return record != null;
         }
-        ConsumerState consumer = claim(null);
-        if (consumer == null) {
+        WorkerState worker = claim(null);
+        if (worker == null) {
             waiting = record.offset();
             return false;
         }
         reader.cursor.take();
         rotation.otherTaken();
-        send(record, consumer, null);
+        send(record, worker, null);
         return true;
     }
 
@@ -146,13 +144,13 @@ final class OffsetDispatcher extends PartitionDispatcher {
             reader.cursor.acknowledge(last.offset);
             return true;
         }
-        ConsumerState consumer = claim(last.consumer);
-        if (consumer == null) {
+        WorkerState worker = claim(last.worker);
+        if (worker == null) {
             waiting = record.offset();
             return false;
         }
         take(last);
-        send(record, consumer, null);
+        send(record, worker, null);
         return true;
     }
 
@@ -169,7 +167,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
         charge(-ReadAhead.ENTRY_BYTES);
     }
 
-    private @Nullable ConsumerState claim(@Nullable ConsumerState previous) {
+    private @Nullable WorkerState claim(@Nullable WorkerState previous) {
         if (context.pace.isLimited() && !maySend(previous)) {
             return null;
         }
@@ -179,20 +177,20 @@ final class OffsetDispatcher extends PartitionDispatcher {
     }
 
     /**
-     * A retry goes to another consumer if one has credit, and never to a silent one while some
-     * consumer is not silent.
+     * A retry goes to another worker if one has credit, and never to a silent one while some worker
+     * is not silent.
      */
-    private @Nullable ConsumerState claimAny(@Nullable ConsumerState previous) {
-        Consumers consumers = context.consumers;
-        ConsumerState other = consumers.claimNext(previous);
+    private @Nullable WorkerState claimAny(@Nullable WorkerState previous) {
+        ConnectedWorkers workers = context.workers;
+        WorkerState other = workers.claimNext(previous);
         if (other != null || previous == null || isExcluded(previous)) {
             return other;
         }
-        return consumers.claimNext(null);
+        return workers.claimNext(null);
     }
 
-    private @Nullable ConsumerState claimActive() {
-        ConsumerState active = unblockedActive();
+    private @Nullable WorkerState claimActive() {
+        WorkerState active = unblockedActive();
         if (active == null || !active.claim()) {
             return null;
         }
@@ -204,8 +202,8 @@ final class OffsetDispatcher extends PartitionDispatcher {
      * Nothing overtakes a suspended record, and a successor waits until its predecessor has nothing
      * in flight.
      */
-    private @Nullable ConsumerState unblockedActive() {
-        ConsumerState active = activeConsumer();
+    private @Nullable WorkerState unblockedActive() {
+        WorkerState active = activeWorker();
         return held || suspended() > 0 || (inFlight() > 0 && active != holder) ? null : active;
     }
 
@@ -216,28 +214,28 @@ final class OffsetDispatcher extends PartitionDispatcher {
         holder = null;
     }
 
-    private boolean isExcluded(ConsumerState previous) {
-        return previous.silent && context.consumers.all().stream().anyMatch(each -> !each.silent);
+    private boolean isExcluded(WorkerState previous) {
+        return previous.silent && context.workers.all().stream().anyMatch(each -> !each.silent);
     }
 
-    private boolean maySend(@Nullable ConsumerState previous) {
+    private boolean maySend(@Nullable WorkerState previous) {
         return canSend(previous) && context.pace.admits();
     }
 
-    private boolean canSend(@Nullable ConsumerState previous) {
+    private boolean canSend(@Nullable WorkerState previous) {
         if (context.definition().type() == SubscriptionType.SHARED) {
-            return context.consumers.anyHasCredit(
+            return context.workers.anyHasCredit(
                     previous != null && isExcluded(previous) ? previous : null);
         }
-        ConsumerState active = unblockedActive();
+        WorkerState active = unblockedActive();
         return active != null && active.hasCredit();
     }
 
     @Override
-    @Nullable ConsumerState activeConsumer() {
+    @Nullable WorkerState activeWorker() {
         return switch (context.definition().type()) {
-            case EXCLUSIVE -> context.consumers.first();
-            case FAILOVER -> context.consumers.activeOf(reader.partition.index());
+            case EXCLUSIVE -> context.workers.first();
+            case FAILOVER -> context.workers.activeOf(reader.partition.index());
             case SHARED, KEY_SHARED -> null;
         };
     }
@@ -259,10 +257,10 @@ final class OffsetDispatcher extends PartitionDispatcher {
 
     @Override
     void requeue(RecordDelivery delivery) {
-        requeue(delivery.offset, delivery.consumer);
+        requeue(delivery.offset, delivery.worker);
     }
 
-    private void requeue(long offset, @Nullable ConsumerState previous) {
+    private void requeue(long offset, @Nullable WorkerState previous) {
         Retry retry = new Retry(offset, previous);
         boolean shared = context.definition().type() == SubscriptionType.SHARED;
         if (shared && suspicion(offset) != Suspicion.NONE) {
@@ -278,13 +276,13 @@ final class OffsetDispatcher extends PartitionDispatcher {
     @Override
     void delayBegan(RecordDelivery delivery) {
         if (delayedBy.size() < MAX_REMEMBERED) {
-            delayedBy.put(delivery.offset, delivery.consumer);
+            delayedBy.put(delivery.offset, delivery.worker);
         }
     }
 
     @Override
     void delayEnded(long offset) {
-        ConsumerState previous = delayedBy.remove(offset);
+        WorkerState previous = delayedBy.remove(offset);
         if (reader.cursor.isRead(offset) && reader.cursor.isUnacknowledged(offset)) {
             requeue(offset, previous);
         }

@@ -75,11 +75,11 @@ final class PartitionClaims {
         leases.awaitClaims(context.loop.now());
         for (long offset : cursor.takeHandedOver()) {
             cursor.withhold(offset);
-            dispatcher.adopt(offset, "", EarlierConsumer.state("", null), false);
+            dispatcher.adopt(offset, "", EarlierWorker.state("", null), false);
         }
     }
 
-    /** Whether all running jobs are known, and the next leader would wait for every consumer. */
+    /** Whether all running jobs are known, and the next leader would wait for every worker. */
     boolean isReady() {
         return ready;
     }
@@ -136,13 +136,13 @@ final class PartitionClaims {
         for (RecordDelivery delivery : handedOver()) {
             if (attemptOf(delivery).equals(ended.attempt())) {
                 delivery.adoptedKey = ended.key();
-                delivery.consumer = EarlierConsumer.state(ended.worker(), ended.checkpointName());
+                delivery.worker = EarlierWorker.state(ended.worker(), ended.checkpointName());
                 deliveries.conclude(delivery, ended.result());
             }
         }
     }
 
-    /** The consumers have changed. */
+    /** The workers have changed. */
     void refresh() {
         if (context.group.mayDispatch(partition)) {
             handedOver().stream()
@@ -163,18 +163,18 @@ final class PartitionClaims {
             List.copyOf(of(worker).values())
                     .forEach(each -> deliveries.conclude(each, each.loss()));
             leased.remove(worker);
-            context.consumers.setExpired(worker, true);
+            context.workers.setExpired(worker, true);
         }
         boolean before = ready;
-        ready = !leases.awaitsAny(now) && context.consumers.all().stream().allMatch(this::isStored);
+        ready = !leases.awaitsAny(now) && context.workers.all().stream().allMatch(this::isStored);
         if (ready && !before) {
             context.wake.run();
         }
     }
 
-    private boolean isStored(ConsumerState consumer) {
-        LeaseId lease = consumer.consumer.lease();
-        return lease == null || consumer.expired || leases.isStored(lease);
+    private boolean isStored(WorkerState worker) {
+        LeaseId lease = worker.worker.lease();
+        return lease == null || worker.expired || leases.isStored(lease);
     }
 
     Stream<AwayWorker> away() {
@@ -190,7 +190,7 @@ final class PartitionClaims {
     void receive(LeaseReport report, Consumer<LeaseConfirmation> reply) {
         long unique = Rendezvous.mix(context.loop.clock().wallMillis()) ^ context.subscription();
         if (leases.renew(report, context.loop.now(), unique)) {
-            context.consumers.setExpired(report.id().worker(), false);
+            context.workers.setExpired(report.id().worker(), false);
             if (!leases.isStored(report.id())) {
                 ready &= report.state() != LeaseReport.State.CONNECTED;
             }
@@ -359,7 +359,7 @@ final class PartitionClaims {
                 dispatcher.adopt(
                         name.offset(),
                         record.key(),
-                        EarlierConsumer.state(report.clientId(), null),
+                        EarlierWorker.state(report.clientId(), null),
                         true);
         began(delivery, report.id(), name);
         return delivery;

@@ -22,9 +22,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands the records of one partition to the consumers of one subscription. A record is available,
- * in flight, suspended (in a short back-off or on its way to the dead letters), delayed or
- * finished. Subclasses decide which available record goes to whom.
+ * Hands the records of one partition to the workers of one subscription. A record is available, in
+ * flight, suspended (in a short back-off or on its way to the dead letters), delayed or finished.
+ * Subclasses decide which available record goes to whom.
  */
 abstract class PartitionDispatcher {
     /** Steps in one call of {@link #dispatch}, after which other partitions get a turn. */
@@ -76,7 +76,7 @@ abstract class PartitionDispatcher {
     /** Does a bounded amount of work; true if there may be more to do now. */
     abstract boolean dispatch();
 
-    /** The consumers, the policy or the start of the partition have changed. */
+    /** The workers, the policy or the start of the partition have changed. */
     abstract void rebalance();
 
     /** Whether a new record of that key would wait for earlier ones. */
@@ -125,7 +125,7 @@ abstract class PartitionDispatcher {
     /** The record of an ended attempt needs no further delivery. */
     void finished(RecordDelivery delivery) {}
 
-    @Nullable ConsumerState activeConsumer() {
+    @Nullable WorkerState activeWorker() {
         return null;
     }
 
@@ -156,15 +156,15 @@ abstract class PartitionDispatcher {
      * Uses a claimed credit. The attempt may end within this call, so callers update their state
      * first.
      */
-    final void send(StreamRecord record, ConsumerState to, @Nullable KeyQueue key) {
+    final void send(StreamRecord record, WorkerState to, @Nullable KeyQueue key) {
         int attempt = reader.cursor.attempts(record.offset()).deliveries() + 1;
         context.count(SubscriptionCounter.DELIVERED);
         if (attempt > 1) {
             context.count(SubscriptionCounter.REDELIVERED);
         }
-        LeaseId lease = to.consumer.lease();
+        LeaseId lease = to.worker.lease();
         JobName name = lease == null ? null : claims.name(lease.worker(), record.offset(), attempt);
-        byte[] all = properties.of(record, attempt, to.consumer);
+        byte[] all = properties.of(record, attempt, to.worker);
         Suspicion suspicion = suspicion(record.offset());
         Publish publish =
                 new Publish(
@@ -196,11 +196,11 @@ abstract class PartitionDispatcher {
         delivery.expiry = publish.messageExpiry();
         delivery.redriven = RedrivenJob.of(record);
         DispatchTrace.chose(delivery, publish.topic());
-        to.consumer.deliver(reader.partition.index(), publish, delivery);
+        to.worker.deliver(reader.partition.index(), publish, delivery);
     }
 
     /** Takes a withheld job in flight that a worker has from an earlier leader. */
-    final RecordDelivery adopt(long offset, String key, ConsumerState by, boolean leased) {
+    final RecordDelivery adopt(long offset, String key, WorkerState by, boolean leased) {
         context.readClocks();
         RecordDelivery delivery = deliveries.begin(this, offset, by, null);
         delivery.adoptedKey = key;
@@ -240,8 +240,8 @@ abstract class PartitionDispatcher {
     void suspend(RecordDelivery delivery) {
         assert inFlight > 0;
         inFlight--;
-        delivery.consumer.running--;
-        delivery.consumer.suspects -= delivery.suspect ? 1 : 0;
+        delivery.worker.running--;
+        delivery.worker.suspects -= delivery.suspect ? 1 : 0;
         context.pace.ended();
         suspended++;
         charge(ReadAhead.ENTRY_BYTES);
@@ -396,14 +396,14 @@ abstract class PartitionDispatcher {
     }
 
     final SubscriptionStatus.Progress progress() {
-        ConsumerState active = activeConsumer();
+        WorkerState active = activeWorker();
         return new SubscriptionStatus.Progress(
                 reader.partition.index(),
                 reader.cursor.position(),
                 reader.lag(),
                 inFlight + adopted,
                 reader.oldestAge(),
-                active == null ? null : active.consumer.clientId(),
+                active == null ? null : active.worker.clientId(),
                 blockedKeys());
     }
 }

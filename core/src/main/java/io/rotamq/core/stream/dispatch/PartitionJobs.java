@@ -264,7 +264,7 @@ public final class PartitionJobs {
                 delivery == null
                         ? null
                         : new JobSnapshot.Run(
-                                delivery.consumer.consumer.clientId(),
+                                delivery.worker.worker.clientId(),
                                 context.loop.now() - delivery.sentAt),
                 dispatcher.behind(record),
                 reader.cursor.isParked(offset));

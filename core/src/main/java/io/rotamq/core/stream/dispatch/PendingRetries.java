@@ -94,7 +94,7 @@ final class PendingRetries {
     /** Ties a record to the worker on which it has timed out; null if none may still run it. */
     @Nullable RetryRule ruleOfOverdue(long offset) {
         RecordDelivery late = overdue.get(offset);
-        return late == null ? null : new RetryRule.Only(late.consumer.connection);
+        return late == null ? null : new RetryRule.Only(late.worker.connection);
     }
 
     /** Notes the last result of a delivery; false if it has been superseded. */
@@ -106,7 +106,7 @@ final class PendingRetries {
     void supersede(long offset) {
         RecordDelivery late = overdue.isEmpty() ? null : overdue.remove(offset);
         if (late != null) {
-            late.consumer.consumer.supersede(late);
+            late.worker.worker.supersede(late);
         }
     }
 

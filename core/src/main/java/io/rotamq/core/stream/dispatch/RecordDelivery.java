@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class RecordDelivery implements JobListener {
     final PartitionDispatcher dispatcher;
     final long offset;
-    ConsumerState consumer;
+    WorkerState worker;
 
     /** The key that it holds, with {@code key_shared}. */
     @Nullable KeyQueue key;
@@ -64,13 +64,13 @@ final class RecordDelivery implements JobListener {
             InFlight owner,
             PartitionDispatcher dispatcher,
             long offset,
-            ConsumerState consumer,
+            WorkerState worker,
             @Nullable KeyQueue key,
             long sentAt) {
         this.owner = owner;
         this.dispatcher = dispatcher;
         this.offset = offset;
-        this.consumer = consumer;
+        this.worker = worker;
         this.key = key;
         this.sentAt = sentAt;
     }

@@ -32,7 +32,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * What the partitions of one subscription share: its definition, consumers, counters and memory
+ * What the partitions of one subscription share: its definition, workers, counters and memory
  * bound.
  */
 @SuppressWarnings("EnumOrdinal") // indexes an array that is never stored
@@ -40,8 +40,8 @@ final class SubscriptionContext implements FailingJobs.Host {
     private static final EventType STORAGE_FAILED = EventType.warning("stream_storage_failed");
 
     final EventLoop loop;
-    final ConsumerGroup group;
-    final Consumers consumers;
+    final WorkerPool group;
+    final ConnectedWorkers workers;
     final ParkingPolicy parking;
     final Pace pace;
 
@@ -79,7 +79,7 @@ final class SubscriptionContext implements FailingJobs.Host {
     SubscriptionContext(
             StreamDefinition stream,
             SubscriptionDefinition definition,
-            ConsumerGroup group,
+            WorkerPool group,
             EventLoop loop,
             ParkingPolicy parking,
             GroupCounts groupCounts,
@@ -93,7 +93,7 @@ final class SubscriptionContext implements FailingJobs.Host {
         this.definition = definition;
         this.loop = loop;
         this.wake = wake;
-        this.consumers = new Consumers(stream.partitions());
+        this.workers = new ConnectedWorkers(stream.partitions());
         this.parking = parking;
         this.memory = new GroupMemory(parking.budget());
         this.readAhead = memory.readAhead();
@@ -151,9 +151,9 @@ final class SubscriptionContext implements FailingJobs.Host {
         return memory.hasTooManyGivenUpKeys();
     }
 
-    /** Whether the records of a key that no consumer takes are dropped now. */
+    /** Whether the records of a key that no worker takes are dropped now. */
     boolean skipsUnowned() {
-        return !consumers.all().isEmpty()
+        return !workers.all().isEmpty()
                 && !definition.paused()
                 && options().get(GroupOption.UNMATCHED_KEYS) == UnmatchedKeys.SKIP;
     }

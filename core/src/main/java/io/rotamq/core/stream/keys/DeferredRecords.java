@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The records of a {@code key_shared} partition that were passed over because their key or their
  * owner had enough queued. They cost one bit each in the cursor, and are read again by a scan when
- * they are needed. So a hot key or a slow consumer cannot fill the read-ahead.
+ * they are needed. So a hot key or a slow worker cannot fill the read-ahead.
  *
  * <p>The queued offsets of a key are always its oldest unacknowledged ones. A key's own gap says
  * where its others begin; without one, the gap of its owner does.
  */
 public final class DeferredRecords {
 
-    /** Stands for the owner of keys that no consumer takes. */
+    /** Stands for the owner of keys that no worker takes. */
     public static final int NO_OWNER = -1;
 
     /** After so many records a scan gives other gaps a turn. */

@@ -44,9 +44,9 @@ public final class KeyQueue {
         IN_FLIGHT,
         SUSPENDED,
         DELAYED,
-        /** A consumer still has a delivery of the key from an earlier leader. */
+        /** A worker still has a delivery of the key from an earlier leader. */
         HELD,
-        /** No connected consumer takes the key. */
+        /** No connected worker takes the key. */
         UNOWNED;
 
         private boolean mayBecome(State next) {

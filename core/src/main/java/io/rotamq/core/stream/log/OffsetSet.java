@@ -11,7 +11,7 @@ public final class OffsetSet {
 
     private final TreeMap<Long, Word> words = new TreeMap<>();
 
-    /** Direct-mapped, since the acknowledgements of several consumers interleave. */
+    /** Direct-mapped, since the acknowledgements of several workers interleave. */
     private final @Nullable Word[] cache = new Word[CACHED_WORDS];
 
     private long size;

@@ -3,7 +3,7 @@ package io.rotamq.core.stream.memory;
 /**
  * The heap for the records that a subscription has read and not finished, and what follows as it
  * fills. It is as full as the subscription's own limit or the node's pool, whichever is fuller. The
- * quotas shrink well before either is used up, so that a hot key, a slow consumer or another group
+ * quotas shrink well before either is used up, so that a hot key, a slow worker or another group
  * cannot take the room that a new key needs. Owned by the stream's shard.
  */
 public final class ReadAhead {

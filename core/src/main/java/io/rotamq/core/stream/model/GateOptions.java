@@ -73,7 +73,7 @@ public record GateOptions(@Nullable Deduplicate deduplicate, @Nullable Sequence 
         /** Leaves room for the number after it. */
         public static final long MAX_NUMBER = Long.MAX_VALUE - 1;
 
-        /** Puts the reason in the topic, for consumers that cannot read user properties. */
+        /** Puts the reason in the topic, for workers that cannot read user properties. */
         public static final String REASON_LEVEL = "/{reason}";
 
         /** The gate counts on through each wrap; this is a count as its publisher writes it. */

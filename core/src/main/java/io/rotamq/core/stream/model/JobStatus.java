@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The jobs of a durable subscription at one moment.
  *
- * @param jobTimeMicros the recent mean time that a job takes its consumer; 0 if unknown
+ * @param jobTimeMicros the recent mean time that a job takes its worker; 0 if unknown
  * @param runnable how many workers could be busy now; with {@code key_shared} a lower bound
  * @param running the oldest jobs, at most {@link #LISTED}
  * @param activity each node's samples of the workers; only under the affinity {@code hash}
@@ -23,7 +23,7 @@ public record JobStatus(
         long jobTimeMicros,
         long runnable,
         List<RunningJob> running,
-        List<ConsumerJobs> consumers,
+        List<WorkerJobs> workerJobs,
         List<WorkerActivity> activity,
         long oldestWaiting,
         List<AwayWorker> away) {
@@ -34,16 +34,16 @@ public record JobStatus(
 
     public JobStatus with(List<WorkerActivity> samples) {
         return new JobStatus(
-                jobTimeMicros, runnable, running, consumers, samples, oldestWaiting, away);
+                jobTimeMicros, runnable, running, workerJobs, samples, oldestWaiting, away);
     }
 
     public JobStatus withOldestWaiting(long age) {
-        return new JobStatus(jobTimeMicros, runnable, running, consumers, activity, age, away);
+        return new JobStatus(jobTimeMicros, runnable, running, workerJobs, activity, age, away);
     }
 
     public JobStatus withAway(List<AwayWorker> workers) {
         return new JobStatus(
-                jobTimeMicros, runnable, running, consumers, activity, oldestWaiting, workers);
+                jobTimeMicros, runnable, running, workerJobs, activity, oldestWaiting, workers);
     }
 
     /**
@@ -76,21 +76,21 @@ public record JobStatus(
             int partition,
             long offset,
             @Nullable String key,
-            String consumer,
+            String worker,
             int attempt,
             long age) {}
 
     /**
-     * The jobs of one consumer.
+     * The jobs of one worker.
      *
      * @param oldestAge milliseconds since its oldest job was sent
-     * @param standby whether it is the active consumer of no partition, for the types that have one
+     * @param standby whether it is the active worker of no partition, for the types that have one
      * @param explicit whether it settles explicitly
      */
-    public record ConsumerJobs(
+    public record WorkerJobs(
             String clientId, int running, long oldestAge, boolean standby, boolean explicit) {
-        private ConsumerJobs plus(ConsumerJobs other) {
-            return new ConsumerJobs(
+        private WorkerJobs plus(WorkerJobs other) {
+            return new WorkerJobs(
                     clientId,
                     running + other.running,
                     Math.max(oldestAge, other.oldestAge),
@@ -101,9 +101,9 @@ public record JobStatus(
 
     /** Adds the part of another node. The slower node's job time stands for both. */
     public JobStatus plus(JobStatus other, SubscriptionType type) {
-        Map<String, ConsumerJobs> byId = new LinkedHashMap<>();
-        Stream.concat(consumers.stream(), other.consumers.stream())
-                .forEach(each -> byId.merge(each.clientId, each, ConsumerJobs::plus));
+        Map<String, WorkerJobs> byId = new LinkedHashMap<>();
+        Stream.concat(workerJobs.stream(), other.workerJobs.stream())
+                .forEach(each -> byId.merge(each.clientId, each, WorkerJobs::plus));
         return new JobStatus(
                 Math.max(jobTimeMicros, other.jobTimeMicros),
                 type == SubscriptionType.EXCLUSIVE

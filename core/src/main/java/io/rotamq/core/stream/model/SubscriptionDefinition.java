@@ -133,7 +133,7 @@ public record SubscriptionDefinition(
 
     /** What became of the backlog of the plain group that it continues. Stored by name. */
     public enum Backlog {
-        /** There was no such group, or its members finish the backlog. */
+        /** There was no such group, or its workers finish the backlog. */
         NONE,
         IMPORTING,
         IMPORTED

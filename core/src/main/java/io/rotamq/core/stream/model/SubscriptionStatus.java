@@ -7,17 +7,17 @@ import org.jspecify.annotations.Nullable;
 /** A durable subscription at one moment. Counts are since the broker started. */
 public record SubscriptionStatus(
         SubscriptionDefinition definition,
-        List<String> consumers,
+        List<String> workers,
         List<Progress> partitions,
         Map<SubscriptionCounter, Long> counts,
         JobStatus jobs) {
 
     public SubscriptionStatus(
             SubscriptionDefinition definition,
-            List<String> consumers,
+            List<String> workers,
             List<Progress> partitions,
             Map<SubscriptionCounter, Long> counts) {
-        this(definition, consumers, partitions, counts, JobStatus.NONE);
+        this(definition, workers, partitions, counts, JobStatus.NONE);
     }
 
     /**
@@ -27,7 +27,7 @@ public record SubscriptionStatus(
      * @param lag unacknowledged messages; those not read yet count whether or not the filter
      *     matches
      * @param oldestAge milliseconds since the message at the position was stored
-     * @param activeConsumer for exclusive and failover
+     * @param activeWorker for exclusive and failover
      */
     public record Progress(
             int partition,
@@ -35,7 +35,7 @@ public record SubscriptionStatus(
             long lag,
             int inFlight,
             long oldestAge,
-            @Nullable String activeConsumer,
+            @Nullable String activeWorker,
             BlockedKeys blocked,
             Failing failing) {
         public Progress(
@@ -44,7 +44,7 @@ public record SubscriptionStatus(
                 long lag,
                 int inFlight,
                 long oldestAge,
-                @Nullable String activeConsumer,
+                @Nullable String activeWorker,
                 BlockedKeys blocked) {
             this(
                     partition,
@@ -52,14 +52,14 @@ public record SubscriptionStatus(
                     lag,
                     inFlight,
                     oldestAge,
-                    activeConsumer,
+                    activeWorker,
                     blocked,
                     Failing.NONE);
         }
 
         public Progress with(Failing value) {
             return new Progress(
-                    partition, position, lag, inFlight, oldestAge, activeConsumer, blocked, value);
+                    partition, position, lag, inFlight, oldestAge, activeWorker, blocked, value);
         }
     }
 
@@ -100,7 +100,7 @@ public record SubscriptionStatus(
     public record BlockedKey(String key, long offset, int queued, String reason) {}
 
     public SubscriptionStatus with(JobStatus value) {
-        return new SubscriptionStatus(definition, consumers, partitions, counts, value);
+        return new SubscriptionStatus(definition, workers, partitions, counts, value);
     }
 
     public long lag() {

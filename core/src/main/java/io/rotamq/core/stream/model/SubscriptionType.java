@@ -2,15 +2,15 @@ package io.rotamq.core.stream.model;
 
 import java.util.Locale;
 
-/** How a durable subscription divides messages among its consumers. */
+/** How a durable subscription divides messages among its workers. */
 public enum SubscriptionType {
-    /** One consumer for all partitions; a second is refused. */
+    /** One worker for all partitions; a second is refused. */
     EXCLUSIVE,
-    /** Round robin over consumers with credit. */
+    /** Round robin over workers with credit. */
     SHARED,
-    /** One active consumer per partition. */
+    /** One active worker per partition. */
     FAILOVER,
-    /** One consumer, and one message in flight, per routing key. */
+    /** One worker, and one message in flight, per routing key. */
     KEY_SHARED;
 
     public String label() {

@@ -118,7 +118,7 @@ public final class MoveTarget {
                         }));
     }
 
-    /** After the seal even a nearly full disk takes it, or consumers could free no space. */
+    /** After the seal even a nearly full disk takes it, or workers could free no space. */
     private void store(MovePage page, Callback<Long> then) {
         if (page.first() > end) {
             log.startAt(

@@ -23,14 +23,14 @@ final class FeedbackCodec {
         out.list(
                 all,
                 each ->
-                        out.number(each.consumer())
+                        out.number(each.worker())
                                 .number(each.id())
                                 .constant(nearest(each.result().kind())));
         // The last number was for timeouts, which leaders no longer decide.
         out.list(
                 feedback.allowances(),
                 each ->
-                        out.number(each.consumer())
+                        out.number(each.worker())
                                 .number(each.generation())
                                 .number(each.lastSent())
                                 .number(each.limit())
@@ -63,7 +63,7 @@ final class FeedbackCodec {
             all.set(
                     index,
                     new Settlement(
-                            nearest.consumer(),
+                            nearest.worker(),
                             nearest.id(),
                             new JobResult(in.constant(KINDS), in.number() - 1, in.text())));
         }

@@ -12,14 +12,12 @@ import io.rotamq.core.stream.peer.PeerMessage.AttemptResults;
 import io.rotamq.core.stream.peer.PeerMessage.CatalogApplied;
 import io.rotamq.core.stream.peer.PeerMessage.CatalogUpdate;
 import io.rotamq.core.stream.peer.PeerMessage.Claims;
-import io.rotamq.core.stream.peer.PeerMessage.ConsumerInfo;
 import io.rotamq.core.stream.peer.PeerMessage.Copied;
 import io.rotamq.core.stream.peer.PeerMessage.Deliveries;
 import io.rotamq.core.stream.peer.PeerMessage.Dispatched;
 import io.rotamq.core.stream.peer.PeerMessage.Evict;
 import io.rotamq.core.stream.peer.PeerMessage.Feedback;
 import io.rotamq.core.stream.peer.PeerMessage.HeldKey;
-import io.rotamq.core.stream.peer.PeerMessage.Members;
 import io.rotamq.core.stream.peer.PeerMessage.PermitDemand;
 import io.rotamq.core.stream.peer.PeerMessage.PermitGrant;
 import io.rotamq.core.stream.peer.PeerMessage.Placed;
@@ -30,6 +28,8 @@ import io.rotamq.core.stream.peer.PeerMessage.Request;
 import io.rotamq.core.stream.peer.PeerMessage.RunningAttempts;
 import io.rotamq.core.stream.peer.PeerMessage.Sizes;
 import io.rotamq.core.stream.peer.PeerMessage.Superseded;
+import io.rotamq.core.stream.peer.PeerMessage.WorkerInfo;
+import io.rotamq.core.stream.peer.PeerMessage.Workers;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.ByteBuffer;
@@ -76,13 +76,13 @@ final class MessageCodec {
             case Request m -> out.number('R').number(m.id()).bytes(m.body());
             case Reply m -> out.number('r').number(m.id()).bytes(m.body());
             case Refusal m -> out.number('x').number(m.id()).constant(m.kind()).text(m.reason());
-            case Members m -> writeMembers(out.number('M'), m);
+            case Workers m -> writeWorkers(out.number('M'), m);
             case Assignment m ->
                     out.number('F').number(m.subscription()).list(m.clientIds(), out::text);
             case Deliveries m ->
                     out.number('D')
                             .number(m.subscription())
-                            .number(m.consumer())
+                            .number(m.worker())
                             .number(m.generation())
                             .number(m.firstId())
                             .list(
@@ -92,7 +92,7 @@ final class MessageCodec {
                                                     out.number(each.partition()), each.publish()));
             case Feedback m -> FeedbackCodec.write(out.number('d'), m);
             case Superseded m ->
-                    out.number('U').number(m.subscription()).number(m.consumer()).number(m.id());
+                    out.number('U').number(m.subscription()).number(m.worker()).number(m.id());
             case RunningAttempts m -> AttemptCodec.write(out.number('J'), m);
             case AttemptResults m -> AttemptCodec.write(out.number('j'), m);
             case PeerMessage.LeaseReported m -> LeaseCodec.write(out.number('H'), m);
@@ -101,7 +101,7 @@ final class MessageCodec {
             case PermitGrant m ->
                     out.number('g').number(m.subscription()).number(m.term()).number(m.permits());
             case Evict m ->
-                    out.number('E').number(m.subscription()).number(m.consumer()).text(m.reason());
+                    out.number('E').number(m.subscription()).number(m.worker()).text(m.reason());
         }
     }
 
@@ -200,7 +200,7 @@ final class MessageCodec {
             case 'r' -> new Reply(in.number(), in.bytes());
             case 'x' ->
                     new Refusal(in.number(), in.constant(StreamException.Kind.values()), in.text());
-            case 'M' -> readMembers(in);
+            case 'M' -> readWorkers(in);
             case 'F' -> new Assignment(in.number(), in.list(in::text));
             case 'D' ->
                     new Deliveries(
@@ -239,60 +239,60 @@ final class MessageCodec {
                 in.integer());
     }
 
-    private static void writeMembers(Encoder out, Members members) {
-        out.number(members.subscription());
+    private static void writeWorkers(Encoder out, Workers workers) {
+        out.number(workers.subscription());
         out.list(
-                members.consumers(),
+                workers.workers(),
                 each ->
                         out.number(each.rank())
                                 .text(each.clientId())
                                 .list(each.keyFilters(), out::text));
-        out.list(members.epochs(), out::number);
-        out.list(members.held(), each -> out.number(each.partition()).text(each.key()));
-        out.flag(members.backlog()).flag(members.queued()).flag(members.retired());
-        members.consumers().forEach(each -> out.flag(each.wantsDetails()));
-        for (int i = 0; i < members.consumers().size(); i++) {
-            String name = members.consumers().get(i).checkpointName();
+        out.list(workers.epochs(), out::number);
+        out.list(workers.held(), each -> out.number(each.partition()).text(each.key()));
+        out.flag(workers.backlog()).flag(workers.queued()).flag(workers.retired());
+        workers.workers().forEach(each -> out.flag(each.wantsDetails()));
+        for (int i = 0; i < workers.workers().size(); i++) {
+            String name = workers.workers().get(i).checkpointName();
             if (name != null) {
                 out.number(i).text(name);
             }
-            LeaseId lease = members.consumers().get(i).lease();
+            LeaseId lease = workers.workers().get(i).lease();
             if (lease != null) {
-                LeaseCodec.write(out.number(members.consumers().size() + (long) i), lease);
+                LeaseCodec.write(out.number(workers.workers().size() + (long) i), lease);
             }
         }
     }
 
-    private static Members readMembers(Decoder in) {
-        Members members =
-                new Members(
+    private static Workers readWorkers(Decoder in) {
+        Workers workers =
+                new Workers(
                         in.number(),
                         in.list(
                                 () ->
-                                        new ConsumerInfo(
+                                        new WorkerInfo(
                                                 in.number(), in.text(), in.list(in::text), false)),
                         in.list(in::number),
                         in.list(() -> new HeldKey(in.integer(), in.text())),
                         in.flag(),
                         in.flag(),
                         in.flag());
-        members.consumers().replaceAll(each -> in.flag() ? each.wantingDetails() : each);
-        List<ConsumerInfo> consumers = members.consumers();
+        workers.workers().replaceAll(each -> in.flag() ? each.wantingDetails() : each);
+        List<WorkerInfo> infos = workers.workers();
         while (in.hasMore()) {
             int index = in.integer();
-            if (index >= 2 * consumers.size()) {
+            if (index >= 2 * infos.size()) {
                 throw new IllegalArgumentException("no consumer " + index);
             }
-            // The indexes after the last consumer's are for their leases.
-            int at = index % consumers.size();
-            ConsumerInfo known = consumers.get(at);
-            consumers.set(
+            // The indexes after the last worker's are for their leases.
+            int at = index % infos.size();
+            WorkerInfo known = infos.get(at);
+            infos.set(
                     at,
                     at == index
                             ? known.withCheckpointName(in.text())
                             : known.withLease(LeaseCodec.readId(in)));
         }
-        return members;
+        return workers;
     }
 
     private static void writePublish(Encoder out, Publish publish) {

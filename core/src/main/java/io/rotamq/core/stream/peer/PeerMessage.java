@@ -100,17 +100,17 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * The sender's consumers.
+     * The sender's workers.
      *
      * @param epochs by partition, the only epoch whose deliveries it accepts
      * @param held unanswered deliveries of other epochs or ended sessions
      * @param backlog the group still has messages from before it became durable
-     * @param queued some of those are not with a member yet
+     * @param queued some of those are not with a worker yet
      * @param retired the node is stopping, and neither has nor accepts deliveries
      */
-    record Members(
+    record Workers(
             long subscription,
-            List<ConsumerInfo> consumers,
+            List<WorkerInfo> workers,
             List<Long> epochs,
             List<HeldKey> held,
             boolean backlog,
@@ -119,43 +119,43 @@ public sealed interface PeerMessage {
             implements OfSubscription {}
 
     /** One connection; its rank is also its identifier on its node. */
-    record ConsumerInfo(
+    record WorkerInfo(
             long rank,
             String clientId,
             List<String> keyFilters,
             boolean wantsDetails,
             @Nullable String checkpointName,
             @Nullable LeaseId lease) {
-        public ConsumerInfo(
+        public WorkerInfo(
                 long rank, String clientId, List<String> keyFilters, boolean wantsDetails) {
             this(rank, clientId, keyFilters, wantsDetails, null, null);
         }
 
-        ConsumerInfo wantingDetails() {
-            return new ConsumerInfo(rank, clientId, keyFilters, true);
+        WorkerInfo wantingDetails() {
+            return new WorkerInfo(rank, clientId, keyFilters, true);
         }
 
-        ConsumerInfo withCheckpointName(String name) {
-            return new ConsumerInfo(rank, clientId, keyFilters, wantsDetails, name, lease);
+        WorkerInfo withCheckpointName(String name) {
+            return new WorkerInfo(rank, clientId, keyFilters, wantsDetails, name, lease);
         }
 
-        ConsumerInfo withLease(LeaseId id) {
-            return new ConsumerInfo(rank, clientId, keyFilters, wantsDetails, checkpointName, id);
+        WorkerInfo withLease(LeaseId id) {
+            return new WorkerInfo(rank, clientId, keyFilters, wantsDetails, checkpointName, id);
         }
     }
 
     record HeldKey(int partition, String key) {}
 
-    /** The active consumer of each partition, from the leader of partition 0. */
+    /** The active worker of each partition, from the leader of partition 0. */
     record Assignment(long subscription, List<String> clientIds) implements OfSubscription {}
 
     /**
-     * Deliveries for one consumer, with consecutive identifiers; void unless the generation is
+     * Deliveries for one worker, with consecutive identifiers; void unless the generation is
      * current.
      */
     record Deliveries(
             long subscription,
-            long consumer,
+            long worker,
             long generation,
             long firstId,
             List<Dispatched> messages)
@@ -172,15 +172,15 @@ public sealed interface PeerMessage {
     record Feedback(long subscription, List<Settlement> settlements, List<Allowance> allowances)
             implements OfSubscription {}
 
-    record Settlement(long consumer, long id, JobResult result) {}
+    record Settlement(long worker, long id, JobResult result) {}
 
     /**
-     * Flow control of one consumer for one leader.
+     * Flow control of one worker for one leader.
      *
      * @param generation a new one recalls all deliveries after {@code lastSent}
      * @param limit of unsettled deliveries
      */
-    record Allowance(long consumer, long generation, long lastSent, int limit) {}
+    record Allowance(long worker, long generation, long lastSent, int limit) {}
 
     /**
      * A node's report to the coordinator of {@code max-rate} and {@code max-running}.
@@ -213,17 +213,17 @@ public sealed interface PeerMessage {
     /** Each permit lets one delivery begin. */
     record PermitGrant(long subscription, long term, int permits) implements OfSubscription {}
 
-    record Evict(long subscription, long consumer, String reason) implements OfSubscription {}
+    record Evict(long subscription, long worker, String reason) implements OfSubscription {}
 
     /** The message of a delivery that has timed out has gone elsewhere. */
-    record Superseded(long subscription, long consumer, long id) implements OfSubscription {}
+    record Superseded(long subscription, long worker, long id) implements OfSubscription {}
 
     /** One delivery of a job, by a name that every leader of its partition knows. */
     record Attempt(int partition, long offset, int number) {}
 
     /**
-     * The deliveries of earlier leaders that the sender's consumers still have. It precedes the
-     * {@link Members} that accepts a new epoch.
+     * The deliveries of earlier leaders that the sender's workers still have. It precedes the
+     * {@link Workers} that accepts a new epoch.
      */
     record RunningAttempts(long subscription, List<Attempt> attempts) implements OfSubscription {}
 

@@ -34,7 +34,7 @@ public final class StatusCodec {
         out.list(
                 status.subscriptions(),
                 each -> {
-                    out.number(each.definition().id()).list(each.consumers(), out::text);
+                    out.number(each.definition().id()).list(each.workers(), out::text);
                     out.list(each.partitions(), progress -> writeProgress(out, progress));
                     out.list(
                             List.of(SubscriptionCounter.values()),
@@ -133,7 +133,7 @@ public final class StatusCodec {
                 each ->
                         new SubscriptionStatus(
                                 each.definition(),
-                                each.consumers(),
+                                each.workers(),
                                 each.partitions().stream()
                                         .map(progress -> progress.with(failing.next()))
                                         .toList(),
@@ -156,12 +156,12 @@ public final class StatusCodec {
                 each -> {
                     out.number(each.partition()).number(each.offset());
                     writeOptional(out, each.key())
-                            .text(each.consumer())
+                            .text(each.worker())
                             .number(each.attempt())
                             .number(each.age());
                 });
         out.list(
-                jobs.consumers(),
+                jobs.workerJobs(),
                 each ->
                         out.text(each.clientId())
                                 .number(each.running())
@@ -185,7 +185,7 @@ public final class StatusCodec {
                                         in.number())),
                 in.list(
                         () ->
-                                new JobStatus.ConsumerJobs(
+                                new JobStatus.WorkerJobs(
                                         in.text(),
                                         in.integer(),
                                         in.number(),
@@ -283,7 +283,7 @@ public final class StatusCodec {
     private static Optional<SubscriptionStatus> readSubscription(
             Decoder in, StreamDefinition stream) {
         long id = in.number();
-        List<String> consumers = in.list(in::text);
+        List<String> workers = in.list(in::text);
         List<Progress> partitions = in.list(() -> readProgress(in));
         Iterator<Long> values = in.list(in::number).iterator();
         Map<SubscriptionCounter, Long> counts = new EnumMap<>(SubscriptionCounter.class);
@@ -291,14 +291,14 @@ public final class StatusCodec {
             counts.put(counter, values.hasNext() ? values.next() : 0);
         }
         return stream.subscription(id)
-                .map(each -> new SubscriptionStatus(each, consumers, partitions, counts));
+                .map(each -> new SubscriptionStatus(each, workers, partitions, counts));
     }
 
     private static void writeProgress(Encoder out, Progress progress) {
         out.number(progress.partition()).number(progress.position()).number(progress.lag());
         writeOptional(
                 out.number(progress.inFlight()).number(progress.oldestAge()),
-                progress.activeConsumer());
+                progress.activeWorker());
         out.number(progress.blocked().count());
         out.list(
                 progress.blocked().oldest(),

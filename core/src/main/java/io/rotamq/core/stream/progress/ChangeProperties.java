@@ -37,12 +37,12 @@ public final class ChangeProperties {
         this.formerStreams = group.streamsBefore(streamId);
     }
 
-    /** The ends of the former streams go only with the first job of each consumer. */
-    public byte[] addTo(byte[] properties, StreamRecord record, Object consumer) {
+    /** The ends of the former streams go only with the first job of each worker. */
+    public byte[] addTo(byte[] properties, StreamRecord record, Object worker) {
         if (formerStreams.isEmpty()) {
             return properties;
         }
-        String ends = told.add(consumer) ? ends() : "";
+        String ends = told.add(worker) ? ends() : "";
         byte[] all =
                 ends.isEmpty()
                         ? properties

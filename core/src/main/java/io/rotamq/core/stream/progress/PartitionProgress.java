@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the property {@code rotamq-progress} for the jobs of one subscription and partition. It
- * costs nothing until a consumer asks for it. Owned by the stream's shard.
+ * costs nothing until a worker asks for it. Owned by the stream's shard.
  */
 public final class PartitionProgress {
     /** The user property of the request and of the jobs. */
@@ -121,7 +121,7 @@ public final class PartitionProgress {
     /**
      * Notes a job that is being sent, and returns the property's value.
      *
-     * @param name the consumer's checkpoint name; null, as is the result, if it has not asked
+     * @param name the worker's checkpoint name; null, as is the result, if it has not asked
      */
     public byte @Nullable [] sending(StreamRecord record, @Nullable String name) {
         if (previous == null) {
@@ -192,10 +192,10 @@ public final class PartitionProgress {
     }
 
     /**
-     * A consumer has reported a job as done.
+     * A worker has reported a job as done.
      *
      * @param key empty unless the group is {@code key_shared}
-     * @param name the consumer's checkpoint name
+     * @param name the worker's checkpoint name
      */
     public void done(long offset, String key, @Nullable String name) {
         if (name != null && !name.isEmpty()) {

@@ -2,8 +2,8 @@ package io.rotamq.core.stream.remote;
 
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.strategy.Rendezvous;
-import io.rotamq.core.stream.dispatch.ConsumerGroup;
-import io.rotamq.core.stream.dispatch.StreamConsumer;
+import io.rotamq.core.stream.dispatch.WorkerConnection;
+import io.rotamq.core.stream.dispatch.WorkerPool;
 import io.rotamq.core.stream.idle.WorkerActivity;
 import io.rotamq.core.stream.lease.LeaseLeader;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
@@ -14,13 +14,13 @@ import io.rotamq.core.stream.peer.PeerMessage.Assignment;
 import io.rotamq.core.stream.peer.PeerMessage.Attempt;
 import io.rotamq.core.stream.peer.PeerMessage.AttemptResult;
 import io.rotamq.core.stream.peer.PeerMessage.AttemptResults;
-import io.rotamq.core.stream.peer.PeerMessage.ConsumerInfo;
 import io.rotamq.core.stream.peer.PeerMessage.Feedback;
 import io.rotamq.core.stream.peer.PeerMessage.LeaseConfirmed;
 import io.rotamq.core.stream.peer.PeerMessage.LeaseReported;
-import io.rotamq.core.stream.peer.PeerMessage.Members;
 import io.rotamq.core.stream.peer.PeerMessage.RunningAttempts;
 import io.rotamq.core.stream.peer.PeerMessage.Settlement;
+import io.rotamq.core.stream.peer.PeerMessage.WorkerInfo;
+import io.rotamq.core.stream.peer.PeerMessage.Workers;
 import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
 import java.util.ArrayList;
@@ -36,13 +36,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of a subscription: the consumers of all nodes. A partition is dispatched only
+ * The leader's side of a subscription: the workers of all nodes. A partition is dispatched only
  * while every reachable node accepts this node's epoch for it, and so no earlier leader's. Owned by
  * the stream's shard.
  */
-final class RemoteGroup implements ConsumerGroup {
+final class RemoteGroup implements WorkerPool {
     private final StreamPeers peers;
-    private final ConsumerGroup local;
+    private final WorkerPool local;
     private final EventLoop loop;
     private final Pace pace;
     private final Map<StreamPeer, NodeView> nodes = new LinkedHashMap<>();
@@ -52,7 +52,7 @@ final class RemoteGroup implements ConsumerGroup {
     private Runnable wake = () -> {};
     private Consumer<AttemptResult> results = _ -> {};
     private LeaseLeader leases = (_, _, _) -> {};
-    private List<StreamConsumer> consumers = List.of();
+    private List<WorkerConnection> workers = List.of();
     private Map<Integer, Set<String>> held = Map.of();
     private List<String> assignment = List.of();
     private boolean assignmentSent;
@@ -61,13 +61,13 @@ final class RemoteGroup implements ConsumerGroup {
     private long highestRank;
     private volatile List<String> remoteClientIds = List.of();
 
-    /** The proxies include departed consumers until their deliveries are settled. */
-    private record NodeView(Members members, Map<Long, RemoteConsumer> proxies) {}
+    /** The proxies include departed workers until their deliveries are settled. */
+    private record NodeView(Workers announced, Map<Long, RemoteWorker> proxies) {}
 
     RemoteGroup(
             SubscriptionDefinition definition,
             StreamPeers peers,
-            ConsumerGroup local,
+            WorkerPool local,
             EventLoop loop,
             Pace pace) {
         this.pace = pace;
@@ -84,8 +84,8 @@ final class RemoteGroup implements ConsumerGroup {
     }
 
     @Override
-    public List<StreamConsumer> consumers() {
-        return consumers;
+    public List<WorkerConnection> workers() {
+        return workers;
     }
 
     @Override
@@ -99,13 +99,13 @@ final class RemoteGroup implements ConsumerGroup {
     }
 
     @Override
-    public Set<String> explicitConsumers() {
-        return local.explicitConsumers();
+    public Set<String> explicitWorkers() {
+        return local.explicitWorkers();
     }
 
     @Override
-    public List<WorkerActivity> sampleMembers() {
-        return local.sampleMembers();
+    public List<WorkerActivity> sampleWorkers() {
+        return local.sampleWorkers();
     }
 
     @Override
@@ -173,7 +173,7 @@ final class RemoteGroup implements ConsumerGroup {
         return highestRank;
     }
 
-    /** Whether any node has messages of the group that no member has taken. */
+    /** Whether any node has messages of the group that no worker has taken. */
     boolean hasQueued() {
         return queued;
     }
@@ -189,7 +189,7 @@ final class RemoteGroup implements ConsumerGroup {
                 Objects.requireNonNull(nodes.remove(peer))
                         .proxies()
                         .values()
-                        .forEach(RemoteConsumer::lost);
+                        .forEach(RemoteWorker::lost);
             }
         }
         running.keySet().removeIf(peer -> !peers.isOpen(peer));
@@ -199,25 +199,25 @@ final class RemoteGroup implements ConsumerGroup {
 
     /** The end of a congestion has no event. */
     void tick() {
-        if (!consumers.isEmpty()) {
+        if (!workers.isEmpty()) {
             wake.run();
         }
     }
 
-    void receive(StreamPeer from, Members members) {
+    void receive(StreamPeer from, Workers announced) {
         NodeView old = nodes.get(from);
-        Map<Long, RemoteConsumer> proxies = old == null ? new HashMap<>() : old.proxies();
+        Map<Long, RemoteWorker> proxies = old == null ? new HashMap<>() : old.proxies();
         Set<Long> present = new HashSet<>();
-        for (ConsumerInfo info : members.consumers()) {
+        for (WorkerInfo info : announced.workers()) {
             present.add(info.rank());
             highestRank = Math.max(highestRank, info.rank());
             proxies.computeIfAbsent(
                             info.rank(),
-                            _ -> new RemoteConsumer(peers, from, definition.id(), info, loop))
+                            _ -> new RemoteWorker(peers, from, definition.id(), info, loop))
                     .update(info);
         }
         proxies.values().removeIf(each -> each.isSettled() && !present.contains(each.rank()));
-        nodes.put(from, new NodeView(members, proxies));
+        nodes.put(from, new NodeView(announced, proxies));
         refresh();
     }
 
@@ -249,15 +249,15 @@ final class RemoteGroup implements ConsumerGroup {
             return;
         }
         for (Settlement settlement : feedback.settlements()) {
-            RemoteConsumer consumer = view.proxies().get(settlement.consumer());
-            if (consumer != null) {
-                consumer.settle(settlement);
+            RemoteWorker worker = view.proxies().get(settlement.worker());
+            if (worker != null) {
+                worker.settle(settlement);
             }
         }
         for (Allowance allowance : feedback.allowances()) {
-            RemoteConsumer consumer = view.proxies().get(allowance.consumer());
-            if (consumer != null) {
-                consumer.allow(allowance);
+            RemoteWorker worker = view.proxies().get(allowance.worker());
+            if (worker != null) {
+                worker.allow(allowance);
             }
         }
         wake.run();
@@ -267,15 +267,15 @@ final class RemoteGroup implements ConsumerGroup {
         remoteClientIds =
                 nodes.entrySet().stream()
                         .filter(each -> !each.getKey().node().equals(peers.self()))
-                        .flatMap(each -> each.getValue().members().consumers().stream())
-                        .map(ConsumerInfo::clientId)
+                        .flatMap(each -> each.getValue().announced().workers().stream())
+                        .map(WorkerInfo::clientId)
                         .toList();
         if (nodes.size() < peers.all().size()) {
-            // A partial list would move keys, or skip those of a filtered consumer.
+            // A partial list would move keys, or skip those of a filtered worker.
             Arrays.fill(acceptedEpochs, 0);
             return;
         }
-        consumers = new ArrayList<>();
+        workers = new ArrayList<>();
         held = new HashMap<>();
         backlog = false;
         queued = false;
@@ -285,17 +285,18 @@ final class RemoteGroup implements ConsumerGroup {
     }
 
     private void include(NodeView view) {
-        Members members = view.members();
-        members.consumers().forEach(each -> consumers.add(view.proxies().get(each.rank())));
-        members.held()
+        Workers announced = view.announced();
+        announced.workers().forEach(each -> workers.add(view.proxies().get(each.rank())));
+        announced
+                .held()
                 .forEach(
                         each ->
                                 held.computeIfAbsent(each.partition(), _ -> new HashSet<>())
                                         .add(each.key()));
-        backlog |= members.backlog();
-        queued |= members.queued();
-        for (int i = 0; i < acceptedEpochs.length && !members.retired(); i++) {
-            if (members.epochs().get(i) != acceptedEpochs[i]) {
+        backlog |= announced.backlog();
+        queued |= announced.queued();
+        for (int i = 0; i < acceptedEpochs.length && !announced.retired(); i++) {
+            if (announced.epochs().get(i) != acceptedEpochs[i]) {
                 acceptedEpochs[i] = 0;
             }
         }

@@ -1,4 +1,4 @@
-/** Deliveries from the leaders of a stream's partitions to consumers on any node. */
+/** Deliveries from the leaders of a stream's partitions to workers on any node. */
 @NullMarked
 package io.rotamq.core.stream.remote;
 

@@ -13,13 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Records a group's choice of a member. */
+/** Records a group's choice of a worker. */
 public final class GroupTrace {
     private static final int MAX_LISTED = 10;
 
     private GroupTrace() {}
 
-    /** Records an attempt; {@code chosen} is null if no member took the message. */
+    /** Records an attempt; {@code chosen} is null if no worker took the message. */
     public static void chose(
             Tracer tracer,
             String group,
@@ -38,10 +38,10 @@ public final class GroupTrace {
         EventBuilder event = tracer.event(Step.CHOOSE).message(message).group(group).client(client);
         List<TraceEvent.PassedOver> listed = new ArrayList<>();
         for (int i = 0; i < attempt.skippedCount(); i++) {
-            String member = attempt.skipped(i).recipient().clientId();
-            event.involving(member);
+            String worker = attempt.skipped(i).recipient().clientId();
+            event.involving(worker);
             if (i < MAX_LISTED) {
-                listed.add(new TraceEvent.PassedOver(member, TraceEvent.label(attempt.reason(i))));
+                listed.add(new TraceEvent.PassedOver(worker, TraceEvent.label(attempt.reason(i))));
             }
         }
         event.with(Field.STRATEGY, strategy)

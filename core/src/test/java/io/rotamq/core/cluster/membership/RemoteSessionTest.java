@@ -3,13 +3,13 @@ package io.rotamq.core.cluster.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.cluster.membership.RemoteSession.Effect;
-import io.rotamq.core.registry.MemberRecord;
 import io.rotamq.core.registry.NodeRecord;
+import io.rotamq.core.registry.WorkerRecord;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a node believes of a member on another one. */
+/** What a node believes of a worker on another one. */
 class RemoteSessionTest {
     private static final int WINDOW = 3;
 
@@ -21,8 +21,8 @@ class RemoteSessionTest {
         Peer peer = new Peer("N2");
         peer.record(new NodeRecord(1, "127.0.0.1:1", 1, "test", "", 0));
         peer.reachable(true);
-        MemberRecord record =
-                new MemberRecord(1, true, false, false, WINDOW, Long.MAX_VALUE, List.of());
+        WorkerRecord record =
+                new WorkerRecord(1, true, false, false, WINDOW, Long.MAX_VALUE, List.of());
         session = new RemoteSession(peer, "member", 1, record);
         session.syncWindow();
         for (int i = 0; i < WINDOW; i++) {

@@ -59,7 +59,7 @@ final class KeyOrder {
         }
     }
 
-    /** A node that is lost or cut off cannot report the keys that its members hold. */
+    /** A node that is lost or cut off cannot report the keys that its workers hold. */
     private boolean mayOverlap(Delivery delivery) {
         return mayBeLate(delivery) || delivery.message().stranded;
     }

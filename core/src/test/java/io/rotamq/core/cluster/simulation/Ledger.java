@@ -83,7 +83,7 @@ final class Ledger implements ClientObserver, NodeObserver {
         return excluded;
     }
 
-    /** Whether members of a group have several QoS. */
+    /** Whether workers of a group have several QoS. */
     void mixed(boolean several) {
         mixed = several;
     }

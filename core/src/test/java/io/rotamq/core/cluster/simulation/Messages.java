@@ -66,7 +66,7 @@ final class Messages {
         /** On which its publisher sent it first. */
         @Nullable SimConnection source;
 
-        /** Nodes that gave it to members or key queues elsewhere. */
+        /** Nodes that gave it to workers or key queues elsewhere. */
         final Set<String> senders = new HashSet<>();
 
         /** A process that took it, or sent it on, was killed since. */
@@ -95,7 +95,7 @@ final class Messages {
     }
 
     /**
-     * A session that is owed a message, or a group of which it is a member.
+     * A session that is owed a message, or a group of which it is a worker.
      *
      * @param generation of the session
      */

@@ -22,20 +22,20 @@ final class MixedWorkload implements Workload {
             Device plain = ledger.device("plain-" + i, LONG_EXPIRY, null);
             plain.wanted.put(1, new Wanted(random.nextBoolean() ? "t/#" : "t/1", qos()));
         }
-        // At QoS 1 a message may reach two members; if their QoS differ, the second at QoS 2.
+        // At QoS 1 a message may reach two workers; if their QoS differ, the second at QoS 2.
         boolean mixed = random.nextInt(3) == 0;
         ledger.mixed(mixed);
         int common = qos();
         for (int i = 1 + random.nextInt(4); i >= 0; i--) {
-            Device member =
+            Device worker =
                     ledger.device(
                             "member-" + i, i > 0 && random.nextInt(4) == 0 ? 0 : LONG_EXPIRY, null);
-            member.wanted.put(11, new Wanted("$share/g/t/#", mixed ? qos() : common));
+            worker.wanted.put(11, new Wanted("$share/g/t/#", mixed ? qos() : common));
             if (random.nextInt(3) == 0) {
-                member.wanted.put(12, new Wanted("$share/h/t/1", mixed ? qos() : common));
+                worker.wanted.put(12, new Wanted("$share/h/t/1", mixed ? qos() : common));
             }
             if (random.nextInt(4) == 0) {
-                member.wanted.put(1, new Wanted("t/#", qos()));
+                worker.wanted.put(1, new Wanted("t/#", qos()));
             }
         }
         for (int i = random.nextInt(3); i >= 0; i--) {

@@ -3,7 +3,7 @@ package io.rotamq.core.cluster.simulation;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.RetryPolicy;
 import java.util.EnumSet;
@@ -70,7 +70,7 @@ record Plan(
                         ? StrategyName.KEY_SHARED
                         : STRATEGIES[random.nextInt(STRATEGIES.length)];
         GroupSettings group =
-                group(strategy, random.nextInt(3) == 0 ? OfflineMembers.KEEP : OfflineMembers.SKIP);
+                group(strategy, random.nextInt(3) == 0 ? OfflineWorkers.KEEP : OfflineWorkers.SKIP);
         int nodes = 2 + random.nextInt(3);
         int shards = 1 + random.nextInt(2);
         boolean replicated = random.nextInt(3) > 0;
@@ -121,19 +121,19 @@ record Plan(
                 1 + random.nextInt(2),
                 true,
                 faults,
-                group(StrategyName.KEY_SHARED, OfflineMembers.SKIP),
+                group(StrategyName.KEY_SHARED, OfflineWorkers.SKIP),
                 1_000,
                 random.nextInt(3) < 2,
                 true);
     }
 
-    private static GroupSettings group(StrategyName strategy, OfflineMembers offline) {
+    private static GroupSettings group(StrategyName strategy, OfflineWorkers offline) {
         return new GroupSettings(
                 "simulated",
                 Choice.of(strategy),
                 offline,
                 GroupSettings.DEFAULTS.backlog(),
-                GroupSettings.DEFAULTS.maximumMembers(),
+                GroupSettings.DEFAULTS.maximumWorkers(),
                 GroupOptions.DEFAULTS.with(RetryPolicy.IMMEDIATE));
     }
 

@@ -52,9 +52,9 @@ final class RoamingWorkload implements Workload {
             Device plain = ledger.device("plain-" + i, LONG_EXPIRY, null);
             plain.wanted.put(1, new Wanted("t/#", qos));
             subscribers.add(plain);
-            Device member = ledger.device("member-" + i, LONG_EXPIRY, null);
-            member.wanted.put(11, new Wanted("$share/g/t/#", qos));
-            roaming.add(member);
+            Device worker = ledger.device("member-" + i, LONG_EXPIRY, null);
+            worker.wanted.put(11, new Wanted("$share/g/t/#", qos));
+            roaming.add(worker);
             publishers.add(ledger.device("publisher-" + i, LONG_EXPIRY, world.host(i)));
         }
         roaming.addAll(subscribers);

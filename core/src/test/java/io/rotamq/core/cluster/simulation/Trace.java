@@ -74,7 +74,7 @@ final class Trace {
                             .formatted(
                                     directed.id(),
                                     Messages.number(directed.message().publish()),
-                                    directed.member(),
+                                    directed.worker(),
                                     directed.view());
             case Frame.Retained(var _, var message, var version) ->
                     "Retained (" + Messages.number(message.publish()) + ") " + version;

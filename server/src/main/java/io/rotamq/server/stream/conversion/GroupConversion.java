@@ -331,7 +331,7 @@ public final class GroupConversion {
                 && strategy != GroupSettings.StrategyName.KEY_SHARED) {
             warnings.add("key_shared sends one message per key at a time");
         }
-        if (settings.offlineMembers() == GroupSettings.OfflineMembers.KEEP) {
+        if (settings.offlineWorkers() == GroupSettings.OfflineWorkers.KEEP) {
             warnings.add(
                     "offline-members: keep ends; what an offline worker has been given stays with"
                             + " it, and later messages go to the others");

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A subscription at QoS 0 from before its group was durable takes no job. */
-class Qos0MemberTest {
+class Qos0WorkerTest {
     @ParameterizedTest(name = "cluster: {0}")
     @ValueSource(booleans = {false, true})
     void aResumedSessionIsDisconnectedAndTheJobsStay(boolean cluster) {

@@ -3,9 +3,9 @@ package io.rotamq.core.stream.remote;
 import io.rotamq.core.job.JobResult;
 import io.rotamq.core.job.JobRules;
 import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.stream.binding.BoundWorker;
 import io.rotamq.core.stream.binding.GroupBinding;
-import io.rotamq.core.stream.binding.MemberConsumer;
-import io.rotamq.core.stream.dispatch.StreamConsumer;
+import io.rotamq.core.stream.dispatch.WorkerConnection;
 import io.rotamq.core.stream.lease.LeaseReport;
 import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.SubscriptionType;
@@ -14,15 +14,15 @@ import io.rotamq.core.stream.peer.PeerMessage.Allowance;
 import io.rotamq.core.stream.peer.PeerMessage.Attempt;
 import io.rotamq.core.stream.peer.PeerMessage.AttemptResult;
 import io.rotamq.core.stream.peer.PeerMessage.AttemptResults;
-import io.rotamq.core.stream.peer.PeerMessage.ConsumerInfo;
 import io.rotamq.core.stream.peer.PeerMessage.Deliveries;
 import io.rotamq.core.stream.peer.PeerMessage.Evict;
 import io.rotamq.core.stream.peer.PeerMessage.Feedback;
 import io.rotamq.core.stream.peer.PeerMessage.LeaseConfirmed;
 import io.rotamq.core.stream.peer.PeerMessage.LeaseReported;
-import io.rotamq.core.stream.peer.PeerMessage.Members;
 import io.rotamq.core.stream.peer.PeerMessage.RunningAttempts;
 import io.rotamq.core.stream.peer.PeerMessage.Superseded;
+import io.rotamq.core.stream.peer.PeerMessage.WorkerInfo;
+import io.rotamq.core.stream.peer.PeerMessage.Workers;
 import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
 import java.util.ArrayList;
@@ -34,28 +34,28 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The consumers' side of a subscription: announces this node's consumers, gives them the deliveries
- * of current leaders, and reports the outcomes. A delivery that outlasts its leader is announced as
+ * The workers' side of a subscription: announces this node's workers, gives them the deliveries of
+ * current leaders, and reports the outcomes. A delivery that outlasts its leader is announced as
  * held, so that the next leader waits for it, and its result goes to that leader. Owned by the
  * stream's shard.
  */
-final class LocalConsumers implements ConsumerQueue.Listener {
+final class LocalWorkers implements WorkerQueue.Listener {
     private final StreamPeers peers;
     private final GroupBinding group;
     private final EventLoop loop;
     private final RemoteGroup allNodes;
     private final CoalescedTask flush;
-    private final Map<Long, ConsumerQueue> queues = new LinkedHashMap<>();
-    private final Set<ConsumerQueue.Item> inFlight = new LinkedHashSet<>();
-    private final Set<ConsumerQueue.Item> held = new LinkedHashSet<>();
-    private final Set<ConsumerQueue.Item> overdue = new LinkedHashSet<>();
+    private final Map<Long, WorkerQueue> queues = new LinkedHashMap<>();
+    private final Set<WorkerQueue.Item> inFlight = new LinkedHashSet<>();
+    private final Set<WorkerQueue.Item> held = new LinkedHashSet<>();
+    private final Set<WorkerQueue.Item> overdue = new LinkedHashSet<>();
     private final Map<StreamPeer, Feedback> feedback = new LinkedHashMap<>();
 
     /** The results of untracked deliveries, until their partition has a leader. */
     private final List<AttemptResult> unreported = new ArrayList<>();
 
     private SubscriptionDefinition definition;
-    private List<StreamConsumer> connected = List.of();
+    private List<WorkerConnection> connected = List.of();
     private boolean changed = true;
     private boolean heldChanged;
     private boolean announcedRunning;
@@ -63,7 +63,7 @@ final class LocalConsumers implements ConsumerQueue.Listener {
     private boolean queued;
     private boolean stopped;
 
-    LocalConsumers(
+    LocalWorkers(
             SubscriptionDefinition definition,
             StreamPeers peers,
             GroupBinding group,
@@ -99,11 +99,11 @@ final class LocalConsumers implements ConsumerQueue.Listener {
 
     void peersChanged() {
         group.leases().leadersChanged();
-        queues.values().forEach(ConsumerQueue::recall);
+        queues.values().forEach(WorkerQueue::recall);
         held.clear();
-        supersede(ConsumerQueue.Item::isUntracked);
+        supersede(WorkerQueue.Item::isUntracked);
         if (definition.type() != SubscriptionType.SHARED) {
-            inFlight.stream().filter(ConsumerQueue.Item::isUntracked).forEach(held::add);
+            inFlight.stream().filter(WorkerQueue.Item::isUntracked).forEach(held::add);
         }
         changed = true;
         flush.request();
@@ -111,12 +111,12 @@ final class LocalConsumers implements ConsumerQueue.Listener {
 
     /** The unanswered deliveries that no current leader knows of. */
     int untracked() {
-        return (int) inFlight.stream().filter(ConsumerQueue.Item::isUntracked).count();
+        return (int) inFlight.stream().filter(WorkerQueue.Item::isUntracked).count();
     }
 
     void receive(StreamPeer from, Deliveries batch) {
-        // Those for a departed consumer have been recalled.
-        ConsumerQueue queue = queues.get(batch.consumer());
+        // Those for a departed worker have been recalled.
+        WorkerQueue queue = queues.get(batch.worker());
         if (queue != null) {
             queue.receive(from, batch, loop.now());
             flush.request();
@@ -127,33 +127,33 @@ final class LocalConsumers implements ConsumerQueue.Listener {
         supersede(item -> item.isNamedBy(from, message));
     }
 
-    private void supersede(Predicate<ConsumerQueue.Item> which) {
-        for (ConsumerQueue.Item item : overdue.stream().filter(which).toList()) {
+    private void supersede(Predicate<WorkerQueue.Item> which) {
+        for (WorkerQueue.Item item : overdue.stream().filter(which).toList()) {
             overdue.remove(item);
-            item.consumer().supersede(item);
+            item.worker().supersede(item);
         }
     }
 
     /** Only leaders of the first release with streams ask for this. */
     void evict(Evict message) {
-        ConsumerQueue queue = queues.get(message.consumer());
+        WorkerQueue queue = queues.get(message.worker());
         if (queue != null) {
-            queue.consumer.evict(message.reason());
+            queue.worker.evict(message.reason());
         }
     }
 
     @Override
-    public void sent(ConsumerQueue.Item item) {
+    public void sent(WorkerQueue.Item item) {
         inFlight.add(item);
     }
 
     @Override
-    public void ended(ConsumerQueue.Item item, JobResult result) {
+    public void ended(WorkerQueue.Item item, JobResult result) {
         boolean first = inFlight.remove(item);
         if (!first) {
             overdue.remove(item);
         } else if (result.kind().isTimeout() && item.isUntracked()) {
-            item.consumer().supersede(item);
+            item.worker().supersede(item);
         } else if (result.kind().isTimeout()) {
             overdue.add(item);
         }
@@ -190,7 +190,7 @@ final class LocalConsumers implements ConsumerQueue.Listener {
             queued = waiting;
             announce();
         }
-        for (ConsumerQueue queue : queues.values()) {
+        for (WorkerQueue queue : queues.values()) {
             queue.pump();
             queue.report(this::allow);
         }
@@ -199,23 +199,23 @@ final class LocalConsumers implements ConsumerQueue.Listener {
 
     @SuppressWarnings("ReferenceEquality") // the same list means no change
     private void refreshQueues() {
-        List<StreamConsumer> now = stopped ? List.of() : group.consumers();
+        List<WorkerConnection> now = stopped ? List.of() : group.workers();
         if (now == connected) {
             return;
         }
         connected = now;
         changed = true;
-        Set<StreamConsumer> joined = new LinkedHashSet<>(now);
-        for (ConsumerQueue queue : List.copyOf(queues.values())) {
-            if (!joined.remove(queue.consumer)) {
+        Set<WorkerConnection> joined = new LinkedHashSet<>(now);
+        for (WorkerQueue queue : List.copyOf(queues.values())) {
+            if (!joined.remove(queue.worker)) {
                 queues.remove(queue.rank);
                 queue.recall();
                 queue.report(this::allow);
             }
         }
-        for (StreamConsumer consumer : joined) {
+        for (WorkerConnection worker : joined) {
             long rank = allNodes.nextRank();
-            queues.put(rank, new ConsumerQueue((MemberConsumer) consumer, rank, peers, this));
+            queues.put(rank, new WorkerQueue((BoundWorker) worker, rank, peers, this));
         }
     }
 
@@ -225,23 +225,23 @@ final class LocalConsumers implements ConsumerQueue.Listener {
         queues.values().forEach(queue -> queue.report(this::allow));
         sendFeedback();
         announceRunning();
-        List<ConsumerInfo> consumers = new ArrayList<>();
+        List<WorkerInfo> workers = new ArrayList<>();
         queues.forEach(
                 (rank, queue) ->
-                        consumers.add(
-                                new ConsumerInfo(
+                        workers.add(
+                                new WorkerInfo(
                                         rank,
-                                        queue.consumer.clientId(),
-                                        queue.consumer.keys().globs(),
-                                        queue.consumer.wantsDetails(),
-                                        queue.consumer.checkpointName(),
-                                        queue.consumer.lease())));
+                                        queue.worker.clientId(),
+                                        queue.worker.keys().globs(),
+                                        queue.worker.wantsDetails(),
+                                        queue.worker.checkpointName(),
+                                        queue.worker.lease())));
         peers.broadcast(
-                new Members(
+                new Workers(
                         definition.id(),
-                        consumers,
+                        workers,
                         peers.epochs(),
-                        held.stream().map(ConsumerQueue.Item::key).distinct().toList(),
+                        held.stream().map(WorkerQueue.Item::key).distinct().toList(),
                         backlog,
                         queued,
                         stopped && inFlight.isEmpty() && unreported.isEmpty()));
@@ -250,8 +250,8 @@ final class LocalConsumers implements ConsumerQueue.Listener {
     private void announceRunning() {
         List<Attempt> running =
                 inFlight.stream()
-                        .filter(ConsumerQueue.Item::isUntracked)
-                        .map(ConsumerQueue.Item::attempt)
+                        .filter(WorkerQueue.Item::isUntracked)
+                        .map(WorkerQueue.Item::attempt)
                         .toList();
         if (announcedRunning || !running.isEmpty()) {
             announcedRunning = !running.isEmpty();

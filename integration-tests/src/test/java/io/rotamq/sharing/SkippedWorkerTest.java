@@ -24,8 +24,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Groups whose members come and go, with {@code offline-members: skip}. */
-class SkippedMemberTest {
+/** Groups whose workers come and go, with {@code offline-members: skip}. */
+class SkippedWorkerTest {
     @AutoClose private static final TestBroker broker = TestBroker.start();
 
     private final String topic = Fresh.topic();
@@ -41,10 +41,10 @@ class SkippedMemberTest {
         return ConnectPacket.v5(id).lasting(seconds);
     }
 
-    private RawClient member(ConnectPacket connect) {
-        RawClient member = broker.client(connect);
-        member.subscribe(filter, 2);
-        return member;
+    private RawClient worker(ConnectPacket connect) {
+        RawClient worker = broker.client(connect);
+        worker.subscribe(filter, 2);
+        return worker;
     }
 
     private static void awaitSessionEnd(long before) {
@@ -58,8 +58,8 @@ class SkippedMemberTest {
     void holdsMessagesOnceWhileEverybodyIsAway() {
         String idA = Fresh.id();
         String idB = Fresh.id();
-        member(lasting(idA, 3_600)).leave();
-        member(lasting(idB, 2)).leave();
+        worker(lasting(idA, 3_600)).leave();
+        worker(lasting(idB, 2)).leave();
         long ended = broker.counted(Counter.SESSIONS_ENDED);
         List<String> published = Payloads.of("p", 100);
         for (String payload : published) {
@@ -82,10 +82,10 @@ class SkippedMemberTest {
     @DisplayName("a QoS 2 delivery waits for its client: before PUBREC it is sent again")
     void resumesQos2ThatWasNotReceived() {
         String idA = Fresh.id();
-        RawClient a = member(lasting(idA, 60));
+        RawClient a = worker(lasting(idA, 60));
         publisher.publish(topic, "first", 2);
         int id = a.delivery().packetId();
-        RawClient b = member(ConnectPacket.v5(Fresh.id()));
+        RawClient b = worker(ConnectPacket.v5(Fresh.id()));
         a.reset();
         nothingMoreAt(b);
         RawClient back = broker.client(lasting(idA, 60));
@@ -99,12 +99,12 @@ class SkippedMemberTest {
     @DisplayName("a QoS 2 delivery waits for its client: after PUBREC it goes on with PUBREL")
     void resumesQos2ThatWasReceived() {
         String idA = Fresh.id();
-        RawClient a = member(lasting(idA, 60));
+        RawClient a = worker(lasting(idA, 60));
         publisher.publish(topic, "first", 2);
         int id = a.delivery().packetId();
         a.send(AckPacket.pubrec(id));
         a.expect(Type.PUBREL, id);
-        RawClient b = member(ConnectPacket.v5(Fresh.id()));
+        RawClient b = worker(ConnectPacket.v5(Fresh.id()));
         a.reset();
         nothingMoreAt(b);
         RawClient back = broker.client(lasting(idA, 60));
@@ -118,10 +118,10 @@ class SkippedMemberTest {
     @DisplayName("takeover: the new connection inherits, nobody else gets anything")
     void takeoverInheritsWhatWasNotAcknowledged() {
         String idA = Fresh.id();
-        RawClient a = member(lasting(idA, 60));
+        RawClient a = worker(lasting(idA, 60));
         Payloads.publish(publisher, topic, Payloads.of("p", 5), 1);
         List<Received> held = hold(a, 5);
-        RawClient b = member(ConnectPacket.v5(Fresh.id()));
+        RawClient b = worker(ConnectPacket.v5(Fresh.id()));
         RawClient back = broker.client(lasting(idA, 60));
         a.expectDisconnect(0x8E);
         List<Received> again = back.receive(5);
@@ -135,30 +135,30 @@ class SkippedMemberTest {
     @Test
     @DisplayName("the last member's session ends: what waited is dropped and counted")
     void dropsAndCountsTheBacklogOfAGroupThatEnds() {
-        member(lasting(Fresh.id(), 1)).leave();
+        worker(lasting(Fresh.id(), 1)).leave();
         long dropped = broker.dropped(DropReason.GROUP_ENDED);
         Payloads.publish(publisher, topic, Payloads.of("p", 20), 1);
         await().atMost(Duration.ofSeconds(30))
                 .until(() -> broker.dropped(DropReason.GROUP_ENDED) == dropped + 20);
         assertThat(publisher.publish(topic, "unheard", 1).code()).isEqualTo(0x10);
-        nothingMoreAt(member(ConnectPacket.v5(Fresh.id())));
+        nothingMoreAt(worker(ConnectPacket.v5(Fresh.id())));
     }
 
     @Test
     @DisplayName("a pool is replaced: new members get the backlog without waiting for expiry")
     void aNewPoolGetsTheBacklogOfTheOldOne() {
-        RawClient old1 = member(lasting(Fresh.id(), 3_600));
-        RawClient old2 = member(lasting(Fresh.id(), 3_600));
+        RawClient old1 = worker(lasting(Fresh.id(), 3_600));
+        RawClient old2 = worker(lasting(Fresh.id(), 3_600));
         Payloads.publish(publisher, topic, Payloads.range("p", 1, 4), 1);
         hold(old1, 2);
         hold(old2, 2);
         old1.reset();
         old2.reset();
         Payloads.publish(publisher, topic, Payloads.range("p", 5, 50), 1);
-        RawClient new1 = member(ConnectPacket.v5(Fresh.id()));
+        RawClient new1 = worker(ConnectPacket.v5(Fresh.id()));
         assertThat(texts(new1.receive(50)))
                 .containsExactlyInAnyOrderElementsOf(Payloads.of("p", 50));
-        RawClient new2 = member(ConnectPacket.v5(Fresh.id()));
+        RawClient new2 = worker(ConnectPacket.v5(Fresh.id()));
         nothingMoreAt(new1, new2);
     }
 
@@ -166,7 +166,7 @@ class SkippedMemberTest {
     @DisplayName("nobody else can take them: the same client gets its deliveries again")
     void resendsToTheSameClientWhatNobodyElseTook() {
         String idA = Fresh.id();
-        RawClient a = member(lasting(idA, 60));
+        RawClient a = worker(lasting(idA, 60));
         Payloads.publish(publisher, topic, Payloads.of("p", 3), 1);
         List<Received> held = hold(a, 3);
         a.reset();
@@ -182,13 +182,13 @@ class SkippedMemberTest {
 
     @Test
     @DisplayName("another member took them: not sent again, a late PUBACK is ignored")
-    void doesNotResendWhatAnotherMemberTook() {
+    void doesNotResendWhatAnotherWorkerTook() {
         String idA = Fresh.id();
-        RawClient a = member(lasting(idA, 60).with(Property.RECEIVE_MAXIMUM, 10));
+        RawClient a = worker(lasting(idA, 60).with(Property.RECEIVE_MAXIMUM, 10));
         Payloads.publish(publisher, topic, Payloads.of("p", 3), 1);
         List<Received> held = hold(a, 3);
         a.reset();
-        RawClient b = member(ConnectPacket.v5(Fresh.id()));
+        RawClient b = worker(ConnectPacket.v5(Fresh.id()));
         List<Received> taken = b.receive(3);
         assertThat(texts(taken)).isEqualTo(texts(held));
         assertThat(taken).noneMatch(Received::dup);

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who is in a group, and who gets the next message. */
-class MemberChoiceTest extends BrokerFixture {
+class WorkerChoiceTest extends BrokerFixture {
 
     @Test
     @Tag("C02")
@@ -75,7 +75,7 @@ class MemberChoiceTest extends BrokerFixture {
 
     @Test
     @Tag("C05")
-    void membersThatWereKilledEatNothing() {
+    void workersThatWereKilledEatNothing() {
         for (int round = 0; round < (Boolean.getBoolean("rotamq.full") ? 10 : 2); round++) {
             RawClient survivor = member(1);
             List<RawClient> killed = new ArrayList<>();
@@ -102,9 +102,9 @@ class MemberChoiceTest extends BrokerFixture {
         }
     }
 
-    private List<Received> publishAndReceive(RawClient member, int count) {
+    private List<Received> publishAndReceive(RawClient worker, int count) {
         publish(count, 1);
-        return member.receive(count);
+        return worker.receive(count);
     }
 
     @Test
@@ -142,7 +142,7 @@ class MemberChoiceTest extends BrokerFixture {
                 }
             }
         }
-        // Each shared message went to exactly one member; all deliveries are at QoS 0.
+        // Each shared message went to exactly one worker; all deliveries are at QoS 0.
         int sharedDeliveries = 0;
         for (int i = 1; i < count; i += 2) {
             sharedDeliveries += clients.get(i).deliveriesUntilCanary(publisher).size();
@@ -206,7 +206,7 @@ class MemberChoiceTest extends BrokerFixture {
 
     @Test
     @Tag("C12")
-    void theBacklogOutlivesAMemberThatLeaves() {
+    void theBacklogOutlivesAWorkerThatLeaves() {
         String idA = Fresh.id();
         String idB = Fresh.id();
         member(lasting(idA), 1).leave();
@@ -221,7 +221,7 @@ class MemberChoiceTest extends BrokerFixture {
 
     @Test
     @Tag("C12")
-    void theBacklogOutlivesAMemberThatUnsubscribes() {
+    void theBacklogOutlivesAWorkerThatUnsubscribes() {
         String idA = Fresh.id();
         String idB = Fresh.id();
         member(lasting(idA), 1).leave();

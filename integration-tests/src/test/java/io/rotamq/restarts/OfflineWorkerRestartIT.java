@@ -17,12 +17,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members that are away when the broker restarts, as {@code offline-members: skip} treats them. */
-class OfflineMemberRestartIT extends Restarted {
+/** Workers that are away when the broker restarts, as {@code offline-members: skip} treats them. */
+class OfflineWorkerRestartIT extends Restarted {
 
     @Test
     @Tag("C24")
-    void onlineMembersGetEverythingWhileARestoredOneIsAway() {
+    void onlineWorkersGetEverythingWhileARestoredOneIsAway() {
         start();
         member(lasting("a")).leave();
         member(lasting("b"));
@@ -40,7 +40,7 @@ class OfflineMemberRestartIT extends Restarted {
     @ParameterizedTest
     @Tag("C25")
     @CsvSource({"STOPPED, 1", "KILLED, 2"})
-    void theOnlyMemberGetsItsMessagesWhenItReturns(Ending ending, int qos) {
+    void theOnlyWorkerGetsItsMessagesWhenItReturns(Ending ending, int qos) {
         start(ending);
         subscriber(lasting("a"), group, qos).leave();
         publish(List.of("before"), qos);
@@ -53,7 +53,7 @@ class OfflineMemberRestartIT extends Restarted {
 
     @Test
     @Tag("C25")
-    void fourMembersThatAreAwayLoseNothing() {
+    void fourWorkersThatAreAwayLoseNothing() {
         start();
         List<String> ids = List.of("a", "b", "c", "d");
         ids.forEach(id -> subscriber(lasting(id), group, 1).leave());
@@ -93,7 +93,7 @@ class OfflineMemberRestartIT extends Restarted {
     @ParameterizedTest
     @Tag("C27")
     @CsvSource({"STOPPED, 4", "KILLED, 5"})
-    void aResumedMemberGetsEveryProperty(Ending ending, int level) {
+    void aResumedWorkerGetsEveryProperty(Ending ending, int level) {
         start(ending);
         RawClient away = client(lasting("a"));
         away.subscribe(SubscribePacket.id(1).filter(group, 1).identifier(5));

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.job.JobListener;
 import io.rotamq.core.job.JobResult;
-import io.rotamq.core.stream.binding.MemberConsumer;
+import io.rotamq.core.stream.binding.BoundWorker;
 import io.rotamq.core.stream.peer.PeerMessage.Allowance;
 import io.rotamq.core.stream.peer.PeerMessage.Attempt;
 import io.rotamq.core.stream.peer.PeerMessage.AttemptResult;
@@ -25,15 +25,15 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 
 /**
- * Shares one consumer's window among the leaders that feed it. Each may send up to its limit
- * without asking, so the limits can add up to more than the window, and the excess is queued here.
- * If the queue stalls it is recalled, so a slow consumer holds no more than its window; the leaders
- * then get credit in turn. Owned by the stream's shard.
+ * Shares one worker's window among the leaders that feed it. Each may send up to its limit without
+ * asking, so the limits can add up to more than the window, and the excess is queued here. If the
+ * queue stalls it is recalled, so a slow worker holds no more than its window; the leaders then get
+ * credit in turn. Owned by the stream's shard.
  *
  * <p>Claiming the window first would add a round trip to each batch, and splitting it fails at
  * Receive Maximum 1.
  */
-final class ConsumerQueue {
+final class WorkerQueue {
     private static final long MAX_WAIT_MILLIS = 150;
     private static final long MAX_QUEUED_BYTES = 4 << 20;
     private static final int MAX_GRANT = 1_024;
@@ -41,7 +41,7 @@ final class ConsumerQueue {
     private static final byte[] OFFSET = "offset".getBytes(UTF_8);
     private static final byte[] ATTEMPT = "attempt".getBytes(UTF_8);
 
-    final MemberConsumer consumer;
+    final BoundWorker worker;
     final long rank;
     private final StreamPeers peers;
     private final Listener listener;
@@ -103,8 +103,8 @@ final class ConsumerQueue {
             return flow.leader;
         }
 
-        MemberConsumer consumer() {
-            return consumer;
+        BoundWorker worker() {
+            return worker;
         }
 
         /** Whether the partition's current leader does not know of it. */
@@ -128,8 +128,8 @@ final class ConsumerQueue {
             return new AttemptResult(
                     attempt(),
                     property(KEY),
-                    consumer.clientId(),
-                    Objects.requireNonNullElse(consumer.checkpointName(), ""),
+                    worker.clientId(),
+                    Objects.requireNonNullElse(worker.checkpointName(), ""),
                     result);
         }
 
@@ -144,7 +144,7 @@ final class ConsumerQueue {
         }
 
         boolean isNamedBy(StreamPeer from, Superseded message) {
-            return id == message.id() && rank == message.consumer() && flow.leader.equals(from);
+            return id == message.id() && rank == message.worker() && flow.leader.equals(from);
         }
 
         @Override
@@ -153,7 +153,7 @@ final class ConsumerQueue {
                 flow.inFlight--;
             }
             overdue = result.kind().isTimeout();
-            if (overdue && !consumer.isExplicit() && flow.limit > 0) {
+            if (overdue && !worker.isExplicit() && flow.limit > 0) {
                 // It still occupies the window. A retry sent ahead would void its late answer.
                 flow.limit--;
                 flow.changed = true;
@@ -162,8 +162,8 @@ final class ConsumerQueue {
         }
     }
 
-    ConsumerQueue(MemberConsumer consumer, long rank, StreamPeers peers, Listener listener) {
-        this.consumer = consumer;
+    WorkerQueue(BoundWorker worker, long rank, StreamPeers peers, Listener listener) {
+        this.worker = worker;
         this.rank = rank;
         this.peers = peers;
         this.listener = listener;
@@ -193,7 +193,7 @@ final class ConsumerQueue {
     /** Sends what the window takes, and offers any credit that is left. */
     void pump() {
         drain();
-        if (reserved || !queue.isEmpty() || !consumer.hasCredit()) {
+        if (reserved || !queue.isEmpty() || !worker.hasCredit()) {
             return;
         }
         Flow next = null;
@@ -212,7 +212,7 @@ final class ConsumerQueue {
 
     private void drain() {
 
-        while (!queue.isEmpty() && consumer.claim()) {
+        while (!queue.isEmpty() && worker.claim()) {
             Item item = queue.remove();
             queuedBytes -= item.message.size();
             item.flow.inFlight++;
@@ -220,7 +220,7 @@ final class ConsumerQueue {
             item.flow.lastTurn = ++sent;
 
             listener.sent(item);
-            consumer.deliver(item.message.partition(), item.message.publish(), item);
+            worker.deliver(item.message.partition(), item.message.publish(), item);
         }
     }
 
@@ -233,17 +233,15 @@ final class ConsumerQueue {
             List<StreamPeer> leaders = peers.leaders();
             leaders.forEach(
                     leader ->
-                            grant(
-                                    flow(leader),
-                                    Math.ceilDiv(consumer.windowSize(), leaders.size())));
+                            grant(flow(leader), Math.ceilDiv(worker.windowSize(), leaders.size())));
         }
         reserved = false;
         sentAtTick = sent;
     }
 
     private void grant(Flow flow, int atLeast) {
-        int limit = Math.max(atLeast, flow.inFlight + consumer.credit());
-        limit = Math.min(limit, Math.min(consumer.windowSize(), flow.inFlight + MAX_GRANT));
+        int limit = Math.max(atLeast, flow.inFlight + worker.credit());
+        limit = Math.min(limit, Math.min(worker.windowSize(), flow.inFlight + MAX_GRANT));
         flow.recalled = false;
         if (limit > flow.limit) {
             flow.limit = limit;

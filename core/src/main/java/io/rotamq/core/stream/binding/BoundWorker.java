@@ -12,19 +12,19 @@ import io.rotamq.core.job.JobTracker;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.SourceDeliveries;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.source.DeliveryListener;
 import io.rotamq.core.strategy.ConnectionDetails;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.strategy.Roster;
-import io.rotamq.core.stream.dispatch.StreamConsumer;
+import io.rotamq.core.stream.dispatch.WorkerConnection;
 import io.rotamq.core.stream.idle.WorkerActivity;
 import io.rotamq.core.stream.lease.LeaseId;
 import io.rotamq.core.stream.lease.WorkerLease;
 import io.rotamq.core.trace.hook.SessionTrace;
-import io.rotamq.core.workload.ConsumerLoad;
+import io.rotamq.core.workload.WorkerLoad;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.TopicName;
@@ -35,17 +35,17 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection of a group member as a consumer: carries deliveries to the session's shard, and
- * their results back. The methods of {@link JobHost} run on the session's shard.
+ * One connection of a worker as a worker: carries deliveries to the session's shard, and their
+ * results back. The methods of {@link JobHost} run on the session's shard.
  */
-public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLoad {
+public final class BoundWorker implements WorkerConnection, JobHost, WorkerLoad {
     /** Waiting behind shorter jobs costs too little to advise on. */
     private static final long SLOW_JOB_MICROS = 20_000;
 
     /** How long a worker that has asked for a lease may take to send its first heartbeat. */
     private static final long CLAIM_MILLIS = 30_000;
 
-    private final Member member;
+    private final Worker worker;
     private final Session session;
     private final SourceDeliveries deliveries;
     private final Window window;
@@ -69,15 +69,15 @@ public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLo
     private long claimedAtSample;
 
     /** Null unless the connection has a lease. */
-    private @Nullable MemberLease leased;
+    private @Nullable LeaseBinding leased;
 
-    MemberConsumer(
-            Member member, Supplier<JobRules> rules, EventLoop streamLoop, EventLoop sessionLoop) {
+    BoundWorker(
+            Worker worker, Supplier<JobRules> rules, EventLoop streamLoop, EventLoop sessionLoop) {
         this.rules = rules;
         this.sessionLimit = streamLoop.settings().sessions().maximumInflight();
         this.tracker = new JobTracker(this, sessionLoop);
-        this.member = member;
-        this.session = (Session) member.recipient();
+        this.worker = worker;
+        this.session = (Session) worker.recipient();
         this.deliveries = session.sourceDeliveries();
         this.window = session.window();
         this.epoch = window.epoch();
@@ -92,7 +92,7 @@ public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLo
         if (connection == null || !hasLease()) {
             return;
         }
-        MemberLease lease = new MemberLease(this, connection.capacity(), group, streamLoop);
+        LeaseBinding lease = new LeaseBinding(this, connection.capacity(), group, streamLoop);
         leased = lease;
         sessionLoop.execute(
                 () -> {
@@ -110,7 +110,7 @@ public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLo
     }
 
     private void requireClaim(ConnectionLease lease) {
-        if (!lease.hasClaimed() && !member.hasLeft()) {
+        if (!lease.hasClaimed() && !worker.hasLeft()) {
             deliveries.dismiss(
                     epoch,
                     ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
@@ -184,13 +184,13 @@ public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLo
     public boolean isExplicit() {
         return connection != null
                 && connection.mqtt5()
-                && (rules().explicit() || hasLease() || member.grant().explicitSettlement());
+                && (rules().explicit() || hasLease() || worker.grant().explicitSettlement());
     }
 
-    /** Takes up the member's key filter, and a {@code max-inflight} above its window's size. */
+    /** Takes up the worker's key filter, and a {@code max-inflight} above its window's size. */
     void refresh() {
-        member.consumer(this);
-        keys = member.keys();
+        worker.worker(this);
+        keys = worker.keys();
         int wanted = windowSize();
         ConnectionDetails now = session.connectionDetails();
         checkpointName = now != null && isCurrent() ? now.checkpointName() : checkpointName;
@@ -248,7 +248,7 @@ public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLo
 
     @Override
     public boolean wantsDetails() {
-        return member.grant().jobDetails();
+        return worker.grant().jobDetails();
     }
 
     @Override
@@ -258,7 +258,7 @@ public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLo
 
     @Override
     public boolean hasCredit() {
-        return window.peek() == epoch && !member.hasLeft() && freePlaces() > 0;
+        return window.peek() == epoch && !worker.hasLeft() && freePlaces() > 0;
     }
 
     @Override
@@ -296,7 +296,7 @@ public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLo
 
     private void start(Publish publish, JobListener listener) {
         ConnectionJobs jobs = deliveries.jobs(epoch, sessionLoop.clock());
-        if (jobs == null || member.hasLeft()) {
+        if (jobs == null || worker.hasLeft()) {
             tracker.returnUnsent(listener);
         } else {
             tracker.start(jobs, publish, listener, isExplicit());
@@ -316,7 +316,7 @@ public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLo
 
     @Override
     public String group() {
-        return member.group().toString();
+        return worker.group().toString();
     }
 
     @Override
@@ -328,16 +328,16 @@ public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLo
     public void send(Publish publish, DeliveryListener listener) {
         // The time matters only for the expiry, so most messages need no clock.
         long now = publish.messageExpiry() < 0 ? 0 : sessionLoop.now();
-        deliveries.deliver(member, epoch, new Message(publish, Publisher.BROKER, 0, now), listener);
+        deliveries.deliver(worker, epoch, new Message(publish, Publisher.BROKER, 0, now), listener);
     }
 
     @Override
     public void report(JobListener listener, JobResult result) {
         switch (result.kind()) {
-            case ACKNOWLEDGED -> member.counters().countAcknowledged();
-            case REJECTED, RETRY, DEAD -> member.counters().countRefused();
+            case ACKNOWLEDGED -> worker.counters().countAcknowledged();
+            case REJECTED, RETRY, DEAD -> worker.counters().countRefused();
             case LOST, UNSENT, TOO_LARGE, RETURNED, EVICTED ->
-                    member.counters().countRedispatched();
+                    worker.counters().countRedispatched();
             case TIMED_OUT, UNRESPONSIVE, STALLED -> {}
         }
         if (isLocal()) {
@@ -349,15 +349,15 @@ public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLo
 
     @Override
     public boolean hasLeft() {
-        return member.hasLeft();
+        return worker.hasLeft();
     }
 
     @Override
-    public boolean hasOtherMembers() {
-        Roster roster = member.group().roster();
+    public boolean hasOtherWorkers() {
+        Roster roster = worker.group().roster();
         return IntStream.range(0, roster.size())
-                .mapToObj(roster::member)
-                .anyMatch(other -> !other.equals(member) && other.recipient().isOnline());
+                .mapToObj(roster::worker)
+                .anyMatch(other -> !other.equals(worker) && other.recipient().isOnline());
     }
 
     @Override
@@ -386,7 +386,7 @@ public final class MemberConsumer implements StreamConsumer, JobHost, ConsumerLo
             return null;
         }
         Publish header = new Publish(topic, new byte[0], 1, false, false, 0, -1, properties);
-        return deliveries.trace(member, new Message(header, Publisher.BROKER, 0, 0));
+        return deliveries.trace(worker, new Message(header, Publisher.BROKER, 0, 0));
     }
 
     private boolean isLocal() {

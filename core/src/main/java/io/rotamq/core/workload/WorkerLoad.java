@@ -1,7 +1,7 @@
 package io.rotamq.core.workload;
 
 /** The jobs that one connection has from a durable group, as operators see them. Any thread. */
-public interface ConsumerLoad {
+public interface WorkerLoad {
     /** False once the client is on another connection. */
     boolean isCurrent();
 

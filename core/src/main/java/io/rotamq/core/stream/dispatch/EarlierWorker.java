@@ -6,10 +6,9 @@ import io.rotamq.mqtt.Publish;
 import org.jspecify.annotations.Nullable;
 
 /** Stands for the connection on which an earlier leader has sent a job. It takes no other. */
-record EarlierConsumer(String clientId, @Nullable String checkpointName) implements StreamConsumer {
-    static ConsumerState state(String clientId, @Nullable String checkpointName) {
-        ConsumerState state =
-                new ConsumerState(new EarlierConsumer(clientId, checkpointName), 0, 0);
+record EarlierWorker(String clientId, @Nullable String checkpointName) implements WorkerConnection {
+    static WorkerState state(String clientId, @Nullable String checkpointName) {
+        WorkerState state = new WorkerState(new EarlierWorker(clientId, checkpointName), 0, 0);
         // Which job has ended the connection, only the earlier leader could tell.
         state.charged = true;
         return state;

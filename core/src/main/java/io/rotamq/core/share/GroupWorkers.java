@@ -16,20 +16,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds, updates and removes the members of one group. Any shard may call it: each change publishes
+ * Adds, updates and removes the workers of one group. Any shard may call it: each change publishes
  * a new {@link Roster} under the group's monitor, which also guards changes of policy.
  */
-public final class GroupMembers {
-    /** The sum of the counters of all members that have left. */
+public final class GroupWorkers {
+    /** The sum of the counters of all workers that have left. */
     final AtomicReference<DeliveryCounters.Counts> formerCounts =
             new AtomicReference<>(DeliveryCounters.Counts.NONE);
 
     private final Group group;
 
-    /** The number of members with durable sessions. */
+    /** The number of workers with durable sessions. */
     private final AtomicInteger durable = new AtomicInteger();
 
-    /** The last position given to a local member. Guarded by the group's monitor. */
+    /** The last position given to a local worker. Guarded by the group's monitor. */
     private long lastPosition;
 
     private final CarriedChoices choices = new CarriedChoices();
@@ -37,11 +37,11 @@ public final class GroupMembers {
     /** Null for a group whose settings are fixed. */
     private volatile @Nullable Supplier<OperatorRules> rules;
 
-    GroupMembers(Group group) {
+    GroupWorkers(Group group) {
         this.group = group;
     }
 
-    /** The type and key that its consumers have chosen, whether or not a rule overrides them. */
+    /** The type and key that its workers have chosen, whether or not a rule overrides them. */
     public @Nullable ClientChoice choice() {
         return choices.latest();
     }
@@ -52,7 +52,7 @@ public final class GroupMembers {
         return current == null ? null : current.get().origin(option, choice());
     }
 
-    /** From now on the group's settings follow these rules and its members' choice. */
+    /** From now on the group's settings follow these rules and its workers' choice. */
     public void follow(Supplier<OperatorRules> current) {
         rules = current;
         applyRules();
@@ -67,7 +67,7 @@ public final class GroupMembers {
     }
 
     /**
-     * Precedes the new roster, so that a member gets no message under another type than its own.
+     * Precedes the new roster, so that a worker gets no message under another type than its own.
      */
     private void carry(JoinTerms before, JoinTerms after) {
         ClientChoice old = choice();
@@ -83,105 +83,105 @@ public final class GroupMembers {
     }
 
     /**
-     * Whether the member limit allows this client to join.
+     * Whether the worker limit allows this client to join.
      *
      * @param sourced whether a stream feeds the group
      */
     public boolean accepts(String clientId, boolean sourced) {
         synchronized (group) {
             return !isAtLimit(sourced)
-                    || otherMembers(clientId) < group.policy().memberLimit(sourced);
+                    || otherWorkers(clientId) < group.policy().workerLimit(sourced);
         }
     }
 
-    /** Whether the group has reached its member limit. */
+    /** Whether the group has reached its worker limit. */
     public boolean isAtLimit(boolean sourced) {
-        return group.roster().size() >= group.policy().memberLimit(sourced);
+        return group.roster().size() >= group.policy().workerLimit(sourced);
     }
 
     /** Does not count the same client's session on another node, which is about to end. */
-    private int otherMembers(String clientId) {
+    private int otherWorkers(String clientId) {
         int others = 0;
         for (int i = 0; i < group.roster().size(); i++) {
-            Member member = Member.of(group.roster().member(i));
+            Worker worker = Worker.of(group.roster().worker(i));
             others +=
-                    member.takesPlace() && !member.recipient().clientId().equals(clientId) ? 1 : 0;
+                    worker.takesPlace() && !worker.recipient().clientId().equals(clientId) ? 1 : 0;
         }
         return others;
     }
 
-    /** Adds a local member without checking the member limit. */
-    public void join(Member member) {
+    /** Adds a local worker without checking the worker limit. */
+    public void join(Worker worker) {
         synchronized (group) {
-            admit(member, ++lastPosition);
+            admit(worker, ++lastPosition);
         }
     }
 
     /**
-     * Adds a member at the first free position from {@code position} on. The member limit is not
-     * checked, since the member's own node has done that.
+     * Adds a worker at the first free position from {@code position} on. The worker limit is not
+     * checked, since the worker's own node has done that.
      */
-    public void admit(Member member, long position) {
+    public void admit(Worker worker, long position) {
         synchronized (group) {
             long free = position;
             while (group.roster().has(free)) {
                 free++;
             }
-            member.position(free);
-            if (member.recipient().isDurable()) {
+            worker.position(free);
+            if (worker.recipient().isDurable()) {
                 durable.incrementAndGet();
             }
-            carry(JoinTerms.NONE, member.grant().terms());
-            group.replaceRoster(group.roster().with(member));
+            carry(JoinTerms.NONE, worker.grant().terms());
+            group.replaceRoster(group.roster().with(worker));
         }
     }
 
-    /** A stand-in for a member that has left but still has deliveries. */
-    public Member formerMember(Recipient recipient, Grant grant) {
-        Member member = new Member(group, recipient, grant);
-        member.leave();
-        return member;
+    /** A stand-in for a worker that has left but still has deliveries. */
+    public Worker formerWorker(Recipient recipient, Grant grant) {
+        Worker worker = new Worker(group, recipient, grant);
+        worker.leave();
+        return worker;
     }
 
-    /** Removes the member; true if it was the last, which ends the group. */
-    public boolean leave(Member member) {
+    /** Removes the worker; true if it was the last, which ends the group. */
+    public boolean leave(Worker worker) {
         synchronized (group) {
-            member.leave();
-            if (member.recipient().isDurable()) {
+            worker.leave();
+            if (worker.recipient().isDurable()) {
                 durable.decrementAndGet();
             }
-            group.replaceRoster(group.roster().without(member));
+            group.replaceRoster(group.roster().without(worker));
             if (group.endIfEmpty()) {
                 return true;
             }
-            carry(member.grant().terms(), JoinTerms.NONE);
+            carry(worker.grant().terms(), JoinTerms.NONE);
             return false;
         }
     }
 
-    /** Updates the rotation after a member has connected or disconnected. */
-    public void refresh(Member member) {
+    /** Updates the rotation after a worker has connected or disconnected. */
+    public void refresh(Worker worker) {
         synchronized (group) {
-            group.replaceRoster(group.roster().refreshed(member));
+            group.replaceRoster(group.roster().refreshed(worker));
         }
     }
 
-    /** Recomputes the rotation for all members. */
+    /** Recomputes the rotation for all workers. */
     public void refresh() {
         synchronized (group) {
             group.replaceRoster(group.roster().refreshed());
         }
     }
 
-    /** Replaces the options of a member that has subscribed again. */
-    public void resubscribe(Member member, Grant grant, KeyFilter keys) {
+    /** Replaces the options of a worker that has subscribed again. */
+    public void resubscribe(Worker worker, Grant grant, KeyFilter keys) {
         synchronized (group) {
-            boolean wasTentative = member.isTentative();
-            carry(member.grant().terms(), grant.terms());
-            member.grant(grant);
-            member.keys(keys);
+            boolean wasTentative = worker.isTentative();
+            carry(worker.grant().terms(), grant.terms());
+            worker.grant(grant);
+            worker.keys(keys);
             Roster roster = group.roster();
-            group.replaceRoster((wasTentative ? roster.refreshed(member) : roster).restamped());
+            group.replaceRoster((wasTentative ? roster.refreshed(worker) : roster).restamped());
         }
     }
 
@@ -189,7 +189,7 @@ public final class GroupMembers {
         synchronized (group) {
             DeliveryCounters.Counts sum = Objects.requireNonNull(formerCounts.get());
             for (int i = 0; i < group.roster().size(); i++) {
-                sum = sum.plus(Member.of(group.roster().member(i)).counters().counts());
+                sum = sum.plus(Worker.of(group.roster().worker(i)).counters().counts());
             }
             return sum;
         }

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Members that do not acknowledge, or are away, while others work. */
-class SlowMemberIT {
+/** Workers that do not acknowledge, or are away, while others work. */
+class SlowWorkerIT {
     private static final int WINDOW = 100;
 
     /** The full scenario takes 30 seconds; the normal run looks at five. */
@@ -29,7 +29,7 @@ class SlowMemberIT {
     @Test
     @Tag("C10")
     @DisplayName("a member that never acknowledges holds its window and no more")
-    void aMemberThatNeverAcknowledgesHoldsItsWindowAndNoMore() {
+    void aWorkerThatNeverAcknowledgesHoldsItsWindowAndNoMore() {
         String topic = Fresh.topic();
         try (TestBroker broker = TestBroker.start();
                 ForeignClient first = HiveMq5.connect(broker);
@@ -59,7 +59,7 @@ class SlowMemberIT {
 
     @Test
     @DisplayName("skip: who is away or full gets nothing, and nothing is lost")
-    void skipsMembersThatAreAwayOrFull() {
+    void skipsWorkersThatAreAwayOrFull() {
         Setup setup = new Setup("sharing.offline-members=skip");
         try (TestBroker broker = setup.broker;
                 HiveMq5 a = HiveMq5.connect(broker);
@@ -91,7 +91,7 @@ class SlowMemberIT {
 
     @Test
     @DisplayName("keep: the share of who is away waits, and moves when its session ends")
-    void keepsTheShareOfAMemberThatIsAway() {
+    void keepsTheShareOfAWorkerThatIsAway() {
         Setup setup =
                 new Setup("sharing.offline-members=keep", "session.max-queued-messages=10000");
         try (TestBroker broker = setup.broker;

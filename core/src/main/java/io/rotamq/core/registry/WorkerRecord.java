@@ -6,7 +6,7 @@ import io.rotamq.mqtt.Publish;
 import java.util.List;
 
 /**
- * The registry record of a group member: what other nodes need to dispatch to it.
+ * The registry record of a worker: what other nodes need to dispatch to it.
  *
  * @param qos the granted QoS
  * @param online whether its client is connected
@@ -17,7 +17,7 @@ import java.util.List;
  * @param keys globs of the routing keys that it accepts; empty for every key
  * @param identifier its Subscription Identifier, which counts towards the packet size; 0 for none
  */
-public record MemberRecord(
+public record WorkerRecord(
         int qos,
         boolean online,
         boolean persistent,
@@ -31,7 +31,7 @@ public record MemberRecord(
     private static final int LARGEST_IDENTIFIER = 268_435_455;
 
     /** Allows for the largest Subscription Identifier. */
-    public MemberRecord(
+    public WorkerRecord(
             int qos,
             boolean online,
             boolean persistent,
@@ -51,10 +51,10 @@ public record MemberRecord(
                 JoinTerms.NONE);
     }
 
-    public static MemberRecord parse(String text) {
+    public static WorkerRecord parse(String text) {
         RecordFields fields = RecordFields.parse(text);
         String keys = fields.text("keys", "");
-        return new MemberRecord(
+        return new WorkerRecord(
                 (int) fields.number("qos", 0),
                 fields.number("online", 0) != 0,
                 fields.number("outlives", 0) != 0,

@@ -22,11 +22,11 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * The members of a {@code key_shared} group stall, leave and join, with tiny pages and memory, and
- * the process crashes. Every key must keep its order, and only the keys of stalled members may
+ * The workers of a {@code key_shared} group stall, leave and join, with tiny pages and memory, and
+ * the process crashes. Every key must keep its order, and only the keys of stalled workers may
  * wait. It takes {@code -Dsim.first} and {@code -Dsim.seeds}.
  */
-class SlowMemberSimulationTest {
+class SlowWorkerSimulationTest {
     private static final int FIRST = Integer.getInteger("sim.first", 1);
     private static final int SEEDS =
             Integer.getInteger("sim.seeds", Boolean.getBoolean("rotamq.full") ? 100 : 12);
@@ -38,7 +38,7 @@ class SlowMemberSimulationTest {
     private static final int MEMORY = 240_000;
 
     @Test
-    void aStalledMemberDelaysOnlyItsOwnKeys() {
+    void aStalledWorkerDelaysOnlyItsOwnKeys() {
         long largest = 0;
         for (int seed = FIRST; seed < FIRST + SEEDS; seed++) {
             try {
@@ -105,7 +105,7 @@ class SlowMemberSimulationTest {
             broker.settle();
         }
 
-        /** Returns the most bytes that were on disk while only stalled members' keys waited. */
+        /** Returns the most bytes that were on disk while only stalled workers' keys waited. */
         long run() {
             long largest = 0;
             for (int phase = 0; phase < PHASES; phase++) {

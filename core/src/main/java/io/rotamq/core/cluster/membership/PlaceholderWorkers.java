@@ -1,11 +1,11 @@
 package io.rotamq.core.cluster.membership;
 
-import io.rotamq.core.registry.MemberRecord;
 import io.rotamq.core.registry.Registry;
 import io.rotamq.core.registry.Registry.Entry;
 import io.rotamq.core.registry.RegistryKey;
+import io.rotamq.core.registry.WorkerRecord;
 import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Member;
+import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.strategy.Recipient;
 import io.rotamq.core.strategy.Roster;
@@ -20,28 +20,28 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Offline stand-ins for members whose node has lost its registration, so that their groups keep
+ * Offline stand-ins for workers whose node has lost its registration, so that their groups keep
  * their backlogs and go on collecting. A placeholder lasts as long as its session, plus a grace
  * period in which the node can register again or the client can subscribe elsewhere.
  *
- * <p>Records of persistent members are not leased, so the surviving nodes remove them here. Guarded
+ * <p>Records of persistent workers are not leased, so the surviving nodes remove them here. Guarded
  * by the monitor of {@link MembershipIndex}.
  */
-public final class PlaceholderMembers {
+public final class PlaceholderWorkers {
     private static final long NOT_STARTED = Long.MAX_VALUE;
 
     private final LocalNode node;
     private final Registry registry;
     private final long grace;
-    private final Predicate<RegistryKey.OfMember> sessionExists;
-    private final Map<RegistryKey.OfMember, Placeholder> placeholders = new LinkedHashMap<>();
+    private final Predicate<RegistryKey.OfWorker> sessionExists;
+    private final Map<RegistryKey.OfWorker, Placeholder> placeholders = new LinkedHashMap<>();
     private long positions;
 
-    public PlaceholderMembers(
+    public PlaceholderWorkers(
             LocalNode node,
             Registry registry,
             long grace,
-            Predicate<RegistryKey.OfMember> sessionExists) {
+            Predicate<RegistryKey.OfWorker> sessionExists) {
         this.node = node;
         this.registry = registry;
         this.grace = grace;
@@ -52,13 +52,13 @@ public final class PlaceholderMembers {
         return placeholders.isEmpty();
     }
 
-    /** Must precede the withdrawal of the real member, which might end the group. */
-    void add(RegistryKey.OfMember key, MemberRecord record) {
+    /** Must precede the withdrawal of the real worker, which might end the group. */
+    void add(RegistryKey.OfWorker key, WorkerRecord record) {
         SubscriptionFilter filter = SubscriptionFilter.parse(key.group());
         if (filter == null || !filter.isShared() || placeholders.containsKey(key)) {
             return;
         }
-        Member member =
+        Worker worker =
                 node.routes()
                         .admit(
                                 filter,
@@ -68,15 +68,15 @@ public final class PlaceholderMembers {
                                 KeyFilter.of(record.keys()),
                                 added ->
                                         added.group()
-                                                .members()
+                                                .workers()
                                                 .admit(added, Roster.ELSEWHERE | ++positions));
-        placeholders.put(key, new Placeholder(key, member));
+        placeholders.put(key, new Placeholder(key, worker));
     }
 
-    void remove(RegistryKey.OfMember key) {
+    void remove(RegistryKey.OfWorker key) {
         Placeholder placeholder = placeholders.remove(key);
-        if (placeholder != null && node.routes().leave(placeholder.member)) {
-            node.groupEnded(placeholder.member.group());
+        if (placeholder != null && node.routes().leave(placeholder.worker)) {
+            node.groupEnded(placeholder.worker.group());
         }
     }
 
@@ -97,7 +97,7 @@ public final class PlaceholderMembers {
             placeholder.deadline = Math.min(placeholder.deadline, now + grace);
             Set<String> joined =
                     clients.computeIfAbsent(
-                            placeholder.member.group(), PlaceholderMembers::realMembers);
+                            placeholder.worker.group(), PlaceholderWorkers::realWorkers);
             boolean nodeIsBack =
                     records.containsKey(new RegistryKey.OfNode(placeholder.key.node()).text());
             boolean replaced =
@@ -119,11 +119,11 @@ public final class PlaceholderMembers {
         }
     }
 
-    private static Set<String> realMembers(Group group) {
+    private static Set<String> realWorkers(Group group) {
         Set<String> clients = new HashSet<>();
         Roster roster = group.roster();
         for (int i = 0; i < roster.size(); i++) {
-            Recipient session = roster.member(i).recipient();
+            Recipient session = roster.worker(i).recipient();
             if (!session.isPlaceholder()) {
                 clients.add(session.clientId());
             }
@@ -133,16 +133,16 @@ public final class PlaceholderMembers {
 
     /** However a delete is answered, it is repeated until the watch shows the record gone. */
     private static final class Placeholder implements Registry.Answer {
-        final RegistryKey.OfMember key;
+        final RegistryKey.OfWorker key;
         final String recordKey;
-        final Member member;
+        final Worker worker;
         long deadline = NOT_STARTED;
         volatile boolean deleting;
 
-        Placeholder(RegistryKey.OfMember key, Member member) {
+        Placeholder(RegistryKey.OfWorker key, Worker worker) {
             this.key = key;
             this.recordKey = key.text();
-            this.member = member;
+            this.worker = worker;
         }
 
         @Override

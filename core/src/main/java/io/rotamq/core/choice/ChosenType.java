@@ -5,7 +5,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** A value of the user property {@code subscription-type}. */
-public enum ConsumerType {
+public enum ChosenType {
     SHARED(StrategyName.ROUND_ROBIN_PER_GROUP),
     EXCLUSIVE(StrategyName.EXCLUSIVE),
     FAILOVER(StrategyName.FAILOVER),
@@ -13,12 +13,12 @@ public enum ConsumerType {
 
     private final StrategyName strategy;
 
-    ConsumerType(StrategyName strategy) {
+    ChosenType(StrategyName strategy) {
         this.strategy = strategy;
     }
 
-    static @Nullable ConsumerType parse(String text) {
-        for (ConsumerType type : values()) {
+    static @Nullable ChosenType parse(String text) {
+        for (ChosenType type : values()) {
             if (type.label().equalsIgnoreCase(text.strip().replace('-', '_'))) {
                 return type;
             }

@@ -3,9 +3,9 @@ package io.rotamq.core.stream.dispatch;
 import io.rotamq.core.strategy.Rendezvous;
 import io.rotamq.core.stream.keys.RetryRule;
 
-/** What a subscription remembers about one consumer. */
-final class ConsumerState {
-    final StreamConsumer consumer;
+/** What a subscription remembers about one worker. */
+final class WorkerState {
+    final WorkerConnection worker;
     final long hash;
 
     /** Tells it from the other connections of its client. */
@@ -32,25 +32,25 @@ final class ConsumerState {
     /** The suspects among them. */
     int suspects;
 
-    /** The number of its latest delivery, among those of all consumers. Joining counts as one. */
+    /** The number of its latest delivery, among those of all workers. Joining counts as one. */
     long lastDelivery;
 
-    ConsumerState(StreamConsumer consumer, long connection, long lastDelivery) {
-        this.consumer = consumer;
+    WorkerState(WorkerConnection worker, long connection, long lastDelivery) {
+        this.worker = worker;
         this.connection = connection;
         this.lastDelivery = lastDelivery;
-        this.hash = Rendezvous.hash(consumer.clientId());
+        this.hash = Rendezvous.hash(worker.clientId());
     }
 
     boolean hasCredit() {
-        return !lost && !expired && consumer.hasCredit();
+        return !lost && !expired && worker.hasCredit();
     }
 
     boolean isAllowedBy(RetryRule rule) {
-        return rule.allows(consumer.clientId(), connection, suspects > 0);
+        return rule.allows(worker.clientId(), connection, suspects > 0);
     }
 
     boolean claim() {
-        return !lost && !expired && consumer.claim();
+        return !lost && !expired && worker.claim();
     }
 }

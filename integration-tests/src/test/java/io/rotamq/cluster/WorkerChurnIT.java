@@ -23,9 +23,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members come and go on all nodes under load. */
+/** Workers come and go on all nodes under load. */
 @Tag("full") // SpreadGroupIT has a shorter one
-class MemberChurnIT {
+class WorkerChurnIT {
     private static final int PERCENT = Integer.getInteger("cluster.percent", 10);
     private static final int RATE = 20 * PERCENT;
     private static final int SECONDS = Math.max(4, 60 * PERCENT / 100);
@@ -58,15 +58,15 @@ class MemberChurnIT {
 
     private Consumer join() {
         BrokerNode node = nodes.all().get(random.nextInt(3));
-        Consumer member = crew.member(node, "g");
-        present.add(member);
-        return member;
+        Consumer worker = crew.member(node, "g");
+        present.add(worker);
+        return worker;
     }
 
     @Test
     @Tag("C116")
     @DisplayName("members join, unsubscribe and disconnect under load: nothing lost or doubled")
-    void losesAndDoublesNothingWhileMembersComeAndGo() {
+    void losesAndDoublesNothingWhileWorkersComeAndGo() {
         for (int i = 0; i < SECONDS + 6; i++) {
             join();
         }
@@ -86,9 +86,9 @@ class MemberChurnIT {
         }
         going.set(false);
         publishing.join();
-        List<Consumer> members = new ArrayList<>(crew.consumers());
-        members.remove(plain);
-        eachOnce(feed.sent(), members);
+        List<Consumer> workers = new ArrayList<>(crew.consumers());
+        workers.remove(plain);
+        eachOnce(feed.sent(), workers);
         eachOnce(feed.sent(), plain);
         leavers.forEach((leaver, count) -> assertThat(leaver.count()).isEqualTo(count));
         assertThat(joiners.entrySet())

@@ -4,15 +4,15 @@ import io.rotamq.core.job.JobListener;
 import io.rotamq.core.job.JobResult;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.strategy.KeyFilter;
-import io.rotamq.core.stream.dispatch.StreamConsumer;
+import io.rotamq.core.stream.dispatch.WorkerConnection;
 import io.rotamq.core.stream.lease.LeaseId;
 import io.rotamq.core.stream.peer.CoalescedTask;
 import io.rotamq.core.stream.peer.PeerMessage.Allowance;
-import io.rotamq.core.stream.peer.PeerMessage.ConsumerInfo;
 import io.rotamq.core.stream.peer.PeerMessage.Deliveries;
 import io.rotamq.core.stream.peer.PeerMessage.Dispatched;
 import io.rotamq.core.stream.peer.PeerMessage.Settlement;
 import io.rotamq.core.stream.peer.PeerMessage.Superseded;
+import io.rotamq.core.stream.peer.PeerMessage.WorkerInfo;
 import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
 import io.rotamq.mqtt.Publish;
@@ -24,16 +24,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's proxy of a consumer, which may be on the same node. Batches the deliveries of a loop
+ * A leader's proxy of a worker, which may be on the same node. Batches the deliveries of a loop
  * turn. Owned by the stream's shard.
  */
-final class RemoteConsumer implements StreamConsumer {
+final class RemoteWorker implements WorkerConnection {
     private static final int MAX_BATCH_BYTES = 256 << 10;
 
     private final StreamPeers peers;
     private final StreamPeer peer;
     private final long subscription;
-    private final ConsumerInfo info;
+    private final WorkerInfo info;
     private final CoalescedTask flush;
 
     /** By identifier, in the order of sending. */
@@ -52,11 +52,11 @@ final class RemoteConsumer implements StreamConsumer {
 
     private int limit;
 
-    RemoteConsumer(
+    RemoteWorker(
             StreamPeers peers,
             StreamPeer peer,
             long subscription,
-            ConsumerInfo info,
+            WorkerInfo info,
             EventLoop loop) {
         this.peers = peers;
         this.peer = peer;
@@ -100,8 +100,8 @@ final class RemoteConsumer implements StreamConsumer {
         return checkpointName;
     }
 
-    /** The consumer may have subscribed again. */
-    void update(ConsumerInfo announced) {
+    /** The worker may have subscribed again. */
+    void update(WorkerInfo announced) {
         keys = KeyFilter.of(announced.keyFilters());
         details = announced.wantsDetails();
         checkpointName = announced.checkpointName();

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Consumers choose a plain group's type and key in SUBSCRIBE, on a broker without a setting. */
-class ConsumersChooseIT {
+/** Workers choose a plain group's type and key in SUBSCRIBE, on a broker without a setting. */
+class WorkersChooseIT {
     private static final String TYPE = "subscription-type";
     private static final String KEY = "subscription-key";
     private static final int CONFLICT = 0x83;
@@ -41,21 +41,21 @@ class ConsumersChooseIT {
 
     @Test
     void exclusiveAdmitsOneUntilTheGroupEnds() {
-        RawClient only = member(TYPE, "exclusive");
+        RawClient only = worker(TYPE, "exclusive");
 
         assertThat(ask(broker.v5(), TYPE, "exclusive").code()).isEqualTo(0x97);
         assertThat(ask(broker.v5()).code()).isEqualTo(0x97);
         assertRefused("the group is exclusive, not shared", TYPE, "shared");
         only.unsubscribe(group);
-        member(TYPE, "shared");
-        member();
+        worker(TYPE, "shared");
+        worker();
     }
 
     @Test
-    void failoverServesTheOldestMemberAlsoOnceTheChooserHasLeft() {
-        RawClient chooser = member(TYPE, "Failover");
-        RawClient second = member();
-        RawClient third = member();
+    void failoverServesTheOldestWorkerAlsoOnceTheChooserHasLeft() {
+        RawClient chooser = worker(TYPE, "Failover");
+        RawClient second = worker();
+        RawClient third = worker();
         RawClient publisher = broker.v5();
         chooser.unsubscribe(group);
 
@@ -67,7 +67,7 @@ class ConsumersChooseIT {
 
     @Test
     void keySharedKeepsOrderByTheProducersKeyAndElseByItsIdentifier() {
-        RawClient worker = member(TYPE, "key_shared");
+        RawClient worker = worker(TYPE, "key_shared");
         RawClient producer = broker.v5();
         for (String job : List.of("a1", "a2", "b1")) {
             producer.publish(
@@ -84,11 +84,11 @@ class ConsumersChooseIT {
     }
 
     @Test
-    void aLaterMemberMayAskForLessButNotForSomethingElse() {
-        member(KEY, "topic-level:2");
+    void aLaterWorkerMayAskForLessButNotForSomethingElse() {
+        worker(KEY, "topic-level:2");
 
-        member(TYPE, "key_shared");
-        member(TYPE, "key_shared", KEY, "Topic-Level:2");
+        worker(TYPE, "key_shared");
+        worker(TYPE, "key_shared", KEY, "Topic-Level:2");
         assertRefused("key is topic-level:2: an earlier worker chose", KEY, "topic");
         assertRefused("the group is key_shared, not failover", TYPE, "failover");
         assertThat(broker.v5().trySubscribe(SubscribePacket.id(1).filter(group, 0)).code())
@@ -96,10 +96,10 @@ class ConsumersChooseIT {
     }
 
     @Test
-    void aNewcomerCannotChangeAGroupForWhichNobodyChoseButAMemberCan() {
-        RawClient first = member();
-        member(TYPE, "shared").unsubscribe(group);
-        member();
+    void aNewcomerCannotChangeAGroupForWhichNobodyChoseButAWorkerCan() {
+        RawClient first = worker();
+        worker(TYPE, "shared").unsubscribe(group);
+        worker();
 
         assertRefused("is round_robin_per_group, not key_shared", TYPE, "key_shared");
         assertThat(ask(first, TYPE, "exclusive").code()).isEqualTo(0x97);
@@ -120,7 +120,7 @@ class ConsumersChooseIT {
     void refusesWhatItCannotHonour(String one, String is, String two, String also, String reason) {
         assertRefused(reason, one, is, two, also);
 
-        member(TYPE, "exclusive");
+        worker(TYPE, "exclusive");
     }
 
     @Test
@@ -146,7 +146,7 @@ class ConsumersChooseIT {
         assertThat(rotamq("groups", "show", group, "--json"))
                 .contains("over key_shared, which client " + name + " chose");
         assertRefused("failover, not key_shared: an operator's rule", TYPE, "key_shared");
-        member(TYPE, "failover");
+        worker(TYPE, "failover");
 
         rotamq("groups", "reset", "--share", name);
         assertThat(rotamq("groups", "show", group))
@@ -170,18 +170,18 @@ class ConsumersChooseIT {
     @Test
     void aGroupBesideAPoolIsPlainAndKeepsItsChoiceWhenItIsMadeDurable() {
         rotamq("groups", "create", "other" + name, name + "/#", "--key", "user-property:key");
-        member(TYPE, "key_shared");
+        worker(TYPE, "key_shared");
         assertThat(rotamq("groups", "show", group)).contains("plain", "user-property:key: chosen");
 
         rotamq("groups", "make-durable", group);
 
         assertThat(rotamq("groups", "show", group)).contains("durable in stream", "key_shared");
-        member(KEY, "user-property:key");
+        worker(KEY, "user-property:key");
         assertRefused("is user-property:key", KEY, "topic");
     }
 
     @Test
-    void aPersistentMemberThatAskedForNothingKeepsTheChoiceThroughARestart(@TempDir Path data) {
+    void aPersistentWorkerThatAskedForNothingKeepsTheChoiceThroughARestart(@TempDir Path data) {
         try (TestBroker before = TestBroker.durable(data)) {
             ask(before.v5(), KEY, "topic-level:2");
             ask(before.client(ConnectPacket.v5("silent").lasting(600)));
@@ -199,7 +199,7 @@ class ConsumersChooseIT {
         }
     }
 
-    private RawClient member(String... properties) {
+    private RawClient worker(String... properties) {
         RawClient client = broker.v5();
         assertThat(ask(client, properties).code()).isOne();
         return client;

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What single members do to their group: refuse, limit the packet size, unsubscribe. */
-class MemberBehaviourTest {
+/** What single workers do to their group: refuse, limit the packet size, unsubscribe. */
+class WorkerBehaviourTest {
     @AutoClose private static final TestBroker broker = TestBroker.start();
 
     private final String topic = Fresh.topic();
@@ -35,10 +35,10 @@ class MemberBehaviourTest {
         publisher = broker.v5();
     }
 
-    private RawClient member(ConnectPacket connect) {
-        RawClient member = broker.client(connect);
-        member.subscribe(filter, 2);
-        return member;
+    private RawClient worker(ConnectPacket connect) {
+        RawClient worker = broker.client(connect);
+        worker.subscribe(filter, 2);
+        return worker;
     }
 
     private static ConnectPacket window(int size) {
@@ -49,10 +49,10 @@ class MemberBehaviourTest {
     @Tag("C19")
     @DisplayName("PUBACK 0x87 discards the message for the whole group")
     void aRefusedQos1MessageIsDiscardedForTheGroup() {
-        RawClient a = member(window(1));
+        RawClient a = worker(window(1));
         publisher.publish(topic, "refused", 1);
         Received delivery = a.delivery();
-        RawClient b = member(window(1));
+        RawClient b = worker(window(1));
         long dropped = broker.dropped(DropReason.NEGATIVE_ACK);
         a.send(AckPacket.puback(delivery.packetId()).code(0x87));
         a.ping();
@@ -65,7 +65,7 @@ class MemberBehaviourTest {
     @Tag("C19")
     @DisplayName("PUBREC 0x83 discards the message for the whole group and frees the window")
     void aRefusedQos2MessageIsDiscardedForTheGroup() {
-        RawClient a = member(window(1));
+        RawClient a = worker(window(1));
         publisher.publish(topic, "refused", 2);
         publisher.publish(topic, "waiting", 2);
         Received delivery = a.delivery();
@@ -73,17 +73,17 @@ class MemberBehaviourTest {
         a.send(AckPacket.pubrec(delivery.packetId()).code(0x83));
         assertThat(a.receive().text()).isEqualTo("waiting");
         broker.awaitDropped(DropReason.NEGATIVE_ACK, dropped + 1);
-        RawClient b = member(window(1));
+        RawClient b = worker(window(1));
         a.close();
         nothingMoreAt(b);
     }
 
     @Test
     @DisplayName("what is too large for one member goes to another, or is counted")
-    void whatIsTooLargeForOneMemberGoesToAnother() {
+    void whatIsTooLargeForOneWorkerGoesToAnother() {
         RawClient small =
-                member(ConnectPacket.v5(Fresh.id()).with(Property.MAXIMUM_PACKET_SIZE, 200));
-        RawClient large = member(window(100));
+                worker(ConnectPacket.v5(Fresh.id()).with(Property.MAXIMUM_PACKET_SIZE, 200));
+        RawClient large = worker(window(100));
         String big = "x".repeat(500);
         for (int i = 0; i < 10; i++) {
             publisher.publish(topic, big, 1 + i % 2);
@@ -101,8 +101,8 @@ class MemberBehaviourTest {
     @Test
     @DisplayName("who unsubscribes finishes what it was sent; what waits goes to others")
     void whoUnsubscribesFinishesWhatItWasSent() {
-        RawClient a = member(window(5));
-        RawClient b = member(window(5));
+        RawClient a = worker(window(5));
+        RawClient b = worker(window(5));
         List<String> published = Payloads.of("p", 20);
         Payloads.publish(publisher, topic, published, 1);
         List<Received> atA = hold(a, 5);
@@ -122,10 +122,10 @@ class MemberBehaviourTest {
     @Test
     @DisplayName("the session of who unsubscribed ends with messages sent and unacknowledged")
     void aSentMessageStaysWithTheLeaverUntilItsSessionEnds() {
-        RawClient a = member(window(5));
+        RawClient a = worker(window(5));
         publisher.publish(topic, "sent", 1);
         hold(a, 1);
-        RawClient b = member(window(5));
+        RawClient b = worker(window(5));
         a.unsubscribe(filter);
         nothingMoreAt(b);
         a.close();

@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Members of groups that are away or take nothing, on other nodes than what they should take. */
+/** Workers of groups that are away or take nothing, on other nodes than what they should take. */
 @ExtendWith(SharedCluster.class)
-class StalledRemoteMemberIT {
+class StalledRemoteWorkerIT {
     private static final int MESSAGES = 30 * Integer.getInteger("cluster.percent", 10);
 
     private static ThreeNodes nodes;
@@ -30,7 +30,7 @@ class StalledRemoteMemberIT {
         nodes = shared;
     }
 
-    /** A member that was there and left, whose session goes on. */
+    /** A worker that was there and left, whose session goes on. */
     private void away(BrokerNode node, String share, String clientId, int seconds) {
         RawClient client = node.client(ConnectPacket.v5(clientId).lasting(seconds));
         client.subscribe(crew.filter(share), 1);
@@ -94,7 +94,7 @@ class StalledRemoteMemberIT {
 
     @Test
     @DisplayName("with keep the share of a member that is away waits at its node, and no longer")
-    void keepsTheShareOfAMemberElsewhere() {
+    void keepsTheShareOfAWorkerElsewhere() {
         String share = "keep" + crew.topic;
         nodes.all().forEach(n -> n.admin().rule(share, "*", "\"offline-members\":\"keep\""));
         Consumer present = crew.member(nodes.n1, share);

@@ -3,15 +3,15 @@ package io.rotamq.core.share;
 import io.rotamq.core.index.IndexedHeap;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupOption;
-import io.rotamq.core.port.GroupSettings.OfflineMembers;
+import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.strategy.Candidate;
 import io.rotamq.core.strategy.DispatchAttempt;
 import io.rotamq.core.strategy.Grant;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.strategy.Recipient;
-import io.rotamq.core.workload.ConsumerLoad;
 import io.rotamq.core.workload.JobTimes;
+import io.rotamq.core.workload.WorkerLoad;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -19,35 +19,35 @@ import org.jspecify.annotations.Nullable;
 /**
  * One session's subscription in a group. The grant is replaced when the client subscribes again.
  */
-public final class Member extends Candidate {
+public final class Worker extends Candidate {
     private static final Pattern REPLACEABLE = Pattern.compile("work-[0-9a-f]{16}");
 
     private final Group group;
     private final boolean replaceableId;
     private final DeliveryCounters counters = new DeliveryCounters();
     private final JobTimes jobTimes = new JobTimes();
-    private volatile @Nullable ConsumerLoad consumer;
+    private volatile @Nullable WorkerLoad worker;
     private volatile boolean left;
     private volatile long joined;
 
-    /** The wait list of the backlog queues that wait for this member. Owner shard only. */
+    /** The wait list of the backlog queues that wait for this worker. Owner shard only. */
     private @Nullable IndexedHeap<BacklogQueue> waitList;
 
     private final AtomicBoolean drainRequested = new AtomicBoolean();
 
-    public Member(Group group, Recipient recipient, Grant grant) {
+    public Worker(Group group, Recipient recipient, Grant grant) {
         super(recipient, grant);
         this.group = group;
         replaceableId = isReplaceable(recipient.clientId());
         if (recipient.isLocal()) {
-            // Holds from the first message on; another node enforces it for its own members.
+            // Holds from the first message on; another node enforces it for its own workers.
             limit().set(group.settings().get(GroupOption.MAX_INFLIGHT));
         }
     }
 
-    /** Every candidate in a group's roster is a member. */
-    public static Member of(Candidate chosen) {
-        return (Member) chosen;
+    /** Every candidate in a group's roster is a worker. */
+    public static Worker of(Candidate chosen) {
+        return (Worker) chosen;
     }
 
     public Group group() {
@@ -65,14 +65,14 @@ public final class Member extends Candidate {
     }
 
     /** Null unless its current connection is on this node, and takes jobs from a stream. */
-    @Nullable ConsumerLoad consumer() {
-        ConsumerLoad latest = consumer;
+    @Nullable WorkerLoad worker() {
+        WorkerLoad latest = worker;
         return latest != null && latest.isCurrent() ? latest : null;
     }
 
     /** Set by the binding of a durable group. */
-    public void consumer(@Nullable ConsumerLoad load) {
-        consumer = load;
+    public void worker(@Nullable WorkerLoad load) {
+        worker = load;
     }
 
     /** The registry revision at which other nodes could first see it; 0 while that is unknown. */
@@ -85,7 +85,7 @@ public final class Member extends Candidate {
         joined = revision;
     }
 
-    /** The wait list of the backlog queues that wait for this member. Owner shard only. */
+    /** The wait list of the backlog queues that wait for this worker. Owner shard only. */
     IndexedHeap<BacklogQueue> waitList() {
         IndexedHeap<BacklogQueue> queues = waitList;
         if (queues == null) {
@@ -96,7 +96,7 @@ public final class Member extends Candidate {
     }
 
     /**
-     * Backlog messages that wait for room in this member's window; the group's owner shard only.
+     * Backlog messages that wait for room in this worker's window; the group's owner shard only.
      */
     public long backlog() {
         return waitList == null ? 0 : waitList.sum(BacklogQueue::size);
@@ -128,14 +128,14 @@ public final class Member extends Candidate {
         drainRequested.set(false);
     }
 
-    /** Whether the member unsubscribed or its session ended. */
+    /** Whether the worker unsubscribed or its session ended. */
     public boolean hasLeft() {
         return left;
     }
 
     void leave() {
         left = true;
-        counters.transferTo(group.members().formerCounts);
+        counters.transferTo(group.workers().formerCounts);
     }
 
     @Override
@@ -144,14 +144,14 @@ public final class Member extends Candidate {
     }
 
     /**
-     * Whether its session is only there to keep the group. While offline, such a member has neither
-     * a share of the messages nor a place under the member limit.
+     * Whether its session is only there to keep the group. While offline, such a worker has neither
+     * a share of the messages nor a place under the worker limit.
      */
     public boolean isReplaceable() {
         return replaceableId && recipient().isPersistent();
     }
 
-    /** Whether a newcomer may treat the group as if this member were not in it. */
+    /** Whether a newcomer may treat the group as if this worker were not in it. */
     public boolean isVacant() {
         return !hasSession() || isTentative() || (isReplaceable() && !recipient().isOnline());
     }
@@ -161,7 +161,7 @@ public final class Member extends Candidate {
         return !recipient().isPlaceholder() || recipient().node() != null;
     }
 
-    /** Whether it counts towards the member limit. */
+    /** Whether it counts towards the worker limit. */
     public boolean takesPlace() {
         return !isVacant() && !recipient().isPlaceholder();
     }
@@ -171,12 +171,12 @@ public final class Member extends Candidate {
         return clientId.startsWith("work-") && REPLACEABLE.matcher(clientId).matches();
     }
 
-    /** Whether the group's policy queues messages for offline members. */
+    /** Whether the group's policy queues messages for offline workers. */
     public boolean groupQueuesOffline() {
-        return group.settings().offlineMembers() == OfflineMembers.KEEP;
+        return group.settings().offlineWorkers() == OfflineWorkers.KEEP;
     }
 
-    /** Counts the drop of a message that was dispatched to this member. */
+    /** Counts the drop of a message that was dispatched to this worker. */
     public void drop(DropReason reason, Meter meter, Message message) {
         group.drops().dropMessage(reason, meter, message, recipient().clientId(), message.topic());
     }

@@ -7,7 +7,7 @@ import io.rotamq.mqtt.Publish;
 import org.jspecify.annotations.Nullable;
 
 /** One connection of a client that consumes a durable subscription. */
-public interface StreamConsumer {
+public interface WorkerConnection {
     String clientId();
 
     /** The other node that it is connected to; null for this one. */
@@ -32,9 +32,7 @@ public interface StreamConsumer {
         return null;
     }
 
-    /**
-     * Orders consumers alike on all nodes, lowest first. Equal ones keep their order of arrival.
-     */
+    /** Orders workers alike on all nodes, lowest first. Equal ones keep their order of arrival. */
     default long rank() {
         return 0;
     }
@@ -51,6 +49,6 @@ public interface StreamConsumer {
     /** The listener is called on the stream's shard, possibly before this returns. */
     void deliver(int partition, Publish publish, JobListener listener);
 
-    /** The message of a delivery that has timed out is no longer this consumer's to settle. */
+    /** The message of a delivery that has timed out is no longer this worker's to settle. */
     void supersede(JobListener delivery);
 }

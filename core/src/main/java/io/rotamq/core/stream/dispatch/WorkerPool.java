@@ -12,27 +12,27 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The share group that a durable subscription serves. */
-public interface ConsumerGroup {
-    /** Sets what to run, on any thread, when consumers change or regain credit. */
+public interface WorkerPool {
+    /** Sets what to run, on any thread, when workers change or regain credit. */
     void onChange(Runnable wake);
 
-    /** The connected consumers; the same list until they or their key filters change. */
-    List<StreamConsumer> consumers();
+    /** The connected workers; the same list until they or their key filters change. */
+    List<WorkerConnection> workers();
 
     /** Whether messages from before the group became durable are still to be finished. */
     boolean hasBacklog();
 
-    /** Applies the subscription's options to the members of this node. Any thread. */
+    /** Applies the subscription's options to the workers of this node. Any thread. */
     default void configure(JobRules rules) {}
 
-    /** The recent mean job time of this node's members; 0 if unknown. */
+    /** The recent mean job time of this node's workers; 0 if unknown. */
     long jobTimeMicros();
 
-    /** The client identifiers of this node's members that settle explicitly. */
-    Set<String> explicitConsumers();
+    /** The client identifiers of this node's workers that settle explicitly. */
+    Set<String> explicitWorkers();
 
-    /** What this node's members hold now; to be called once a second. */
-    default List<WorkerActivity> sampleMembers() {
+    /** What this node's workers hold now; to be called once a second. */
+    default List<WorkerActivity> sampleWorkers() {
         return List.of();
     }
 
@@ -41,21 +41,21 @@ public interface ConsumerGroup {
         return null;
     }
 
-    /** False until every node with consumers has fenced the partition's previous leader. */
+    /** False until every node with workers has fenced the partition's previous leader. */
     default boolean mayDispatch(int partition) {
         return true;
     }
 
     /**
      * The keys of unanswered deliveries that this leader does not track. Changes only with the list
-     * of {@link #consumers}.
+     * of {@link #workers}.
      */
     default Set<String> heldKeys(int partition) {
         return Set.of();
     }
 
     /**
-     * Whether a consumer still has that delivery of an earlier leader. It is known once this node
+     * Whether a worker still has that delivery of an earlier leader. It is known once this node
      * {@link #mayDispatch}.
      */
     default boolean isRunning(Attempt attempt) {
@@ -66,14 +66,14 @@ public interface ConsumerGroup {
     default void onResult(Consumer<AttemptResult> listener) {}
 
     /**
-     * The client that another node chose as a partition's active consumer. Changes only with the
-     * list of {@link #consumers}.
+     * The client that another node chose as a partition's active worker. Changes only with the list
+     * of {@link #workers}.
      */
     default @Nullable String assignee(int partition) {
         return null;
     }
 
-    /** Reports the active consumer of each partition; empty without consumers. */
+    /** Reports the active worker of each partition; empty without workers. */
     default void assigned(List<String> clientIds) {}
 
     /** Sets what takes the reports of the workers' leases. */

@@ -15,11 +15,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries a member's heartbeats from the session's shard to its {@link WorkerLease} on the
+ * Carries a worker's heartbeats from the session's shard to its {@link WorkerLease} on the
  * stream's, and the answers back.
  */
-final class MemberLease implements ConnectionLease.Listener, WorkerLease.Host {
-    private final MemberConsumer consumer;
+final class LeaseBinding implements ConnectionLease.Listener, WorkerLease.Host {
+    private final BoundWorker worker;
     private final WorkerCapacity stated;
     private final GroupBinding group;
     private final EventLoop streamLoop;
@@ -29,12 +29,9 @@ final class MemberLease implements ConnectionLease.Listener, WorkerLease.Host {
 
     private @Nullable WorkerLease lease;
 
-    MemberLease(
-            MemberConsumer consumer,
-            WorkerCapacity stated,
-            GroupBinding group,
-            EventLoop streamLoop) {
-        this.consumer = consumer;
+    LeaseBinding(
+            BoundWorker worker, WorkerCapacity stated, GroupBinding group, EventLoop streamLoop) {
+        this.worker = worker;
         this.stated = stated;
         this.group = group;
         this.streamLoop = streamLoop;
@@ -47,7 +44,7 @@ final class MemberLease implements ConnectionLease.Listener, WorkerLease.Host {
 
     @Override
     public void heard(Heartbeat heartbeat) {
-        consumer.onStreamShard(
+        worker.onStreamShard(
                 () -> {
                     if (lease != null) {
                         lease.heard(heartbeat);
@@ -63,13 +60,13 @@ final class MemberLease implements ConnectionLease.Listener, WorkerLease.Host {
                                     streamLoop);
                     repeated = Map.of();
                     lease.start();
-                    group.membersChanged();
+                    group.workersChanged();
                 });
     }
 
     @Override
     public void settled(Map<JobName, JobResult> results) {
-        consumer.onStreamShard(
+        worker.onStreamShard(
                 () -> {
                     if (lease == null) {
                         repeated = results;
@@ -81,7 +78,7 @@ final class MemberLease implements ConnectionLease.Listener, WorkerLease.Host {
 
     @Override
     public void ended(ConnectionLease.End end) {
-        consumer.onStreamShard(
+        worker.onStreamShard(
                 () -> {
                     if (lease != null) {
                         lease.ended(end);
@@ -91,7 +88,7 @@ final class MemberLease implements ConnectionLease.Listener, WorkerLease.Host {
 
     @Override
     public void answer(String text) {
-        consumer.answer(
+        worker.answer(
                 new Publish(
                         Heartbeat.TOPIC,
                         text.getBytes(UTF_8),
@@ -105,22 +102,22 @@ final class MemberLease implements ConnectionLease.Listener, WorkerLease.Host {
 
     @Override
     public String group() {
-        return consumer.group();
+        return worker.group();
     }
 
     @Override
     public boolean hasLeft() {
-        return consumer.hasLeft();
+        return worker.hasLeft();
     }
 
     @Override
     public String clientId() {
-        return consumer.clientId();
+        return worker.clientId();
     }
 
     @Override
     public JobRules rules() {
-        return consumer.rules();
+        return worker.rules();
     }
 
     @Override
@@ -130,17 +127,17 @@ final class MemberLease implements ConnectionLease.Listener, WorkerLease.Host {
 
     @Override
     public void evict(String reason) {
-        consumer.evict(reason);
+        worker.evict(reason);
     }
 
     @Override
     public void dismiss(String reason) {
-        consumer.dismiss(reason);
+        worker.dismiss(reason);
     }
 
     @Override
     public void membershipChanged() {
-        group.membersChanged();
+        group.workersChanged();
     }
 
     @Override

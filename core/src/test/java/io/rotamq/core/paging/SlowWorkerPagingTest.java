@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A paged backlog whose slow member has more keys than fit in the window. */
-class SlowMemberPagingTest {
+/** A paged backlog whose slow worker has more keys than fit in the window. */
+class SlowWorkerPagingTest {
     private static final int KEYS = 40 * PagingRig.RESIDENT;
 
     private static PagingRig rig(StrategyName strategy) {
@@ -27,7 +27,7 @@ class SlowMemberPagingTest {
 
     @ParameterizedTest
     @EnumSource(names = {"KEY_SHARED", "HASH_TOPIC"})
-    void theOtherMemberGetsAllOfItsKeysWhileTheSlowOnesStayOnDisk(StrategyName strategy) {
+    void theOtherWorkerGetsAllOfItsKeysWhileTheSlowOnesStayOnDisk(StrategyName strategy) {
         PagingRig rig = rig(strategy);
         DurableBroker.Peer slow = rig.subscribe("slow", "$share/g/#", 1);
         DurableBroker.Peer fast = rig.subscribe("fast", "$share/g/#", 1);
@@ -42,7 +42,7 @@ class SlowMemberPagingTest {
     }
 
     @Test
-    void aNewMemberGetsItsKeysFromTheSlowMembersPages() {
+    void aNewWorkerGetsItsKeysFromTheSlowWorkersPages() {
         PagingRig rig = rig(StrategyName.KEY_SHARED);
         DurableBroker.Peer slow = rig.subscribe("slow", "$share/g/#", 1);
         DurableBroker.Peer fast = rig.subscribe("fast", "$share/g/#", 1);
@@ -59,7 +59,7 @@ class SlowMemberPagingTest {
     }
 
     @Test
-    void theSlowMembersMessagesAreMovedOnce() {
+    void theSlowWorkersMessagesAreMovedOnce() {
         PagingRig rig = rig(StrategyName.KEY_SHARED);
         DurableBroker.Peer slow = rig.subscribe("slow", "$share/g/#", 1);
         DurableBroker.Peer fast = rig.subscribe("fast", "$share/g/#", 1);

@@ -18,75 +18,73 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connected consumers of a subscription, longest connected first, and whose turn or partition
- * is whose.
+ * The connected workers of a subscription, longest connected first, and whose turn or partition is
+ * whose.
  */
-final class Consumers {
-    private final @Nullable ConsumerState[] active;
-    private List<StreamConsumer> known = List.of();
-    private List<ConsumerState> all = List.of();
+final class ConnectedWorkers {
+    private final @Nullable WorkerState[] active;
+    private List<WorkerConnection> known = List.of();
+    private List<WorkerState> all = List.of();
     private int turn;
     private long connections;
     private boolean anyExpired;
     private KeyOwners owners = new KeyOwners(all, false);
 
-    Consumers(int partitions) {
-        active = new ConsumerState[partitions];
+    ConnectedWorkers(int partitions) {
+        active = new WorkerState[partitions];
     }
 
-    List<ConsumerState> all() {
+    List<WorkerState> all() {
         return all;
     }
 
     /** True if anything changed. */
     @SuppressWarnings("ReferenceEquality") // the same list means no change
-    boolean update(ConsumerGroup group) {
-        List<StreamConsumer> connected = group.consumers();
+    boolean update(WorkerPool group) {
+        List<WorkerConnection> connected = group.workers();
         if (connected == known) {
             return false;
         }
         known = connected;
-        Set<StreamConsumer> joined = new LinkedHashSet<>(connected);
-        List<ConsumerState> next = new ArrayList<>();
-        for (ConsumerState state : all) {
-            if (joined.remove(state.consumer)) {
+        Set<WorkerConnection> joined = new LinkedHashSet<>(connected);
+        List<WorkerState> next = new ArrayList<>();
+        for (WorkerState state : all) {
+            if (joined.remove(state.worker)) {
                 next.add(state);
             }
         }
         // Were a newcomer first among idle workers, one that gives a job back and reconnects, as a
         // paused runner does, would get that job again each time.
         long last = next.stream().mapToLong(each -> each.lastDelivery + 1).max().orElse(0);
-        joined.forEach(consumer -> next.add(new ConsumerState(consumer, ++connections, last)));
-        next.sort(Comparator.comparingLong(each -> each.consumer.rank()));
+        joined.forEach(worker -> next.add(new WorkerState(worker, ++connections, last)));
+        next.sort(Comparator.comparingLong(each -> each.worker.rank()));
         all = next;
         adoptAssignment(group);
         assignPartitions();
         group.assigned(
                 Arrays.stream(active)
                         .filter(Objects::nonNull)
-                        .map(each -> each.consumer.clientId())
+                        .map(each -> each.worker.clientId())
                         .toList());
         return true;
     }
 
-    private void adoptAssignment(ConsumerGroup group) {
-        Map<String, ConsumerState> byId = new HashMap<>();
-        all.stream().limit(active.length).forEach(each -> byId.put(each.consumer.clientId(), each));
+    private void adoptAssignment(WorkerPool group) {
+        Map<String, WorkerState> byId = new HashMap<>();
+        all.stream().limit(active.length).forEach(each -> byId.put(each.worker.clientId(), each));
         for (int partition = 0; partition < active.length; partition++) {
             active[partition] = byId.getOrDefault(group.assignee(partition), active[partition]);
         }
     }
 
-    /**
-     * A node that stands still keeps its consumers for a while, and they must not hold up others.
-     */
+    /** A node that stands still keeps its workers for a while, and they must not hold up others. */
     void setExpired(long worker, boolean expired) {
         if (!expired && !anyExpired) {
             return;
         }
         anyExpired = false;
-        for (ConsumerState each : all) {
-            LeaseId lease = each.consumer.lease();
+        for (WorkerState each : all) {
+            LeaseId lease = each.worker.lease();
             if (lease != null && lease.worker() == worker) {
                 each.expired = expired;
             }
@@ -94,16 +92,16 @@ final class Consumers {
         }
     }
 
-    @Nullable ConsumerState first() {
+    @Nullable WorkerState first() {
         return all.isEmpty() ? null : all.getFirst();
     }
 
-    @Nullable ConsumerState activeOf(int partition) {
+    @Nullable WorkerState activeOf(int partition) {
         return active[partition];
     }
 
-    boolean anyHasCredit(@Nullable ConsumerState except) {
-        for (ConsumerState each : all) {
+    boolean anyHasCredit(@Nullable WorkerState except) {
+        for (WorkerState each : all) {
             if (each != except && each.hasCredit()) {
                 return true;
             }
@@ -111,11 +109,11 @@ final class Consumers {
         return false;
     }
 
-    /** Claims a credit of the next consumer in turn that has one, except {@code avoided}. */
-    @Nullable ConsumerState claimNext(@Nullable ConsumerState avoided) {
+    /** Claims a credit of the next worker in turn that has one, except {@code avoided}. */
+    @Nullable WorkerState claimNext(@Nullable WorkerState avoided) {
         for (int i = 0; i < all.size(); i++) {
             int index = (turn + i) % all.size();
-            ConsumerState next = all.get(index);
+            WorkerState next = all.get(index);
             if (next != avoided && next.claim()) {
                 turn = index + 1;
                 return next;
@@ -125,7 +123,7 @@ final class Consumers {
     }
 
     /** Of those with credit that run no suspect, the one with the fewest jobs. */
-    @Nullable ConsumerState freeOfSuspects() {
+    @Nullable WorkerState freeOfSuspects() {
         return all.stream()
                 .filter(each -> each.suspects == 0 && each.hasCredit())
                 .min(Comparator.comparingInt(each -> each.running))
@@ -133,15 +131,15 @@ final class Consumers {
     }
 
     /** Whom {@link #claimNext} would return. */
-    @Nullable ConsumerState peekNext() {
+    @Nullable WorkerState peekNext() {
         return IntStream.range(turn, turn + all.size())
                 .mapToObj(i -> all.get(i % all.size()))
-                .filter(ConsumerState::hasCredit)
+                .filter(WorkerState::hasCredit)
                 .findFirst()
                 .orElse(null);
     }
 
-    /** The same object until the consumers or the affinity change. */
+    /** The same object until the workers or the affinity change. */
     KeyOwners owners(boolean anyFreeWorker) {
         if (!owners.isOf(all, anyFreeWorker)) {
             owners = new KeyOwners(all, anyFreeWorker);
@@ -155,7 +153,7 @@ final class Consumers {
             Arrays.fill(active, null);
             return;
         }
-        Map<ConsumerState, Deque<Integer>> owned = new LinkedHashMap<>();
+        Map<WorkerState, Deque<Integer>> owned = new LinkedHashMap<>();
         all.stream().limit(active.length).forEach(each -> owned.put(each, new ArrayDeque<>()));
         Deque<Integer> unassigned = new ArrayDeque<>();
         for (int partition = 0; partition < active.length; partition++) {
@@ -170,7 +168,6 @@ final class Consumers {
             }
             fewest.add(unassigned.isEmpty() ? most.removeLast() : unassigned.remove());
         }
-        owned.forEach(
-                (consumer, partitions) -> partitions.forEach(each -> active[each] = consumer));
+        owned.forEach((worker, partitions) -> partitions.forEach(each -> active[each] = worker));
     }
 }

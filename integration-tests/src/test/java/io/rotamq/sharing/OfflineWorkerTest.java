@@ -18,19 +18,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Groups with members that are away, as {@code offline-members: skip} treats them. */
-class OfflineMemberTest extends BrokerFixture {
+/** Groups with workers that are away, as {@code offline-members: skip} treats them. */
+class OfflineWorkerTest extends BrokerFixture {
 
     @Test
     @Tag("C24")
-    void onlineMembersGetEverythingWhileAnotherIsAway() {
+    void onlineWorkersGetEverythingWhileAnotherIsAway() {
         String idA = Fresh.id();
         member(lasting(idA), 1).leave();
         RawClient b = member(lasting(Fresh.id()), 1);
         for (int i = 0; i < 100; i++) {
             publisher.publish(topic, "one " + i, 1);
             publisher.publish(topic, "zero " + i, 0);
-            // Acknowledged at once: with a full window a member is passed over at QoS 0 too.
+            // Acknowledged at once: with a full window a worker is passed over at QoS 0 too.
             assertThat(texts(b.receive(2))).containsExactly("one " + i, "zero " + i);
         }
         nothingMoreAt(broker.client(lasting(idA)), b);
@@ -39,7 +39,7 @@ class OfflineMemberTest extends BrokerFixture {
     @ParameterizedTest
     @Tag("C25")
     @ValueSource(ints = {1, 2})
-    void theOnlyMemberGetsItsMessagesWhenItReturns(int qos) {
+    void theOnlyWorkerGetsItsMessagesWhenItReturns(int qos) {
         String id = Fresh.id();
         member(lasting(id), qos).leave();
         assertThat(publisher.publish(topic, "while away", qos).code()).isZero();
@@ -51,7 +51,7 @@ class OfflineMemberTest extends BrokerFixture {
 
     @Test
     @Tag("C25")
-    void fourMembersThatAreAwayLoseNothing() {
+    void fourWorkersThatAreAwayLoseNothing() {
         List<String> ids = List.of(Fresh.id(), Fresh.id(), Fresh.id(), Fresh.id());
         ids.forEach(id -> member(lasting(id), 1).leave());
         List<String> published = publish(12, 1);
@@ -79,7 +79,7 @@ class OfflineMemberTest extends BrokerFixture {
     @ParameterizedTest
     @Tag("C27")
     @ValueSource(ints = {4, 5})
-    void aResumedMemberGetsEveryProperty(int level) {
+    void aResumedWorkerGetsEveryProperty(int level) {
         String id = Fresh.id();
         RawClient away = broker.client(lasting(id));
         away.subscribe(SubscribePacket.id(1).filter(shared, 1).identifier(5));
