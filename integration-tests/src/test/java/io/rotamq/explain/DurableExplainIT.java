@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/** Explain and trace for durable subscriptions. */
+/** Explain and trace for durable groups. */
 class DurableExplainIT {
     private static TestBroker broker;
 

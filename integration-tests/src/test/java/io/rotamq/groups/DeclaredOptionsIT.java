@@ -42,7 +42,7 @@ class DeclaredOptionsIT {
                 sharing.rules: [{share: plain, %s}]
                 streams: [{name: s, topics: [a], subscriptions: [{share: durable, filter: a, type: key_shared, %s}]}]
                 """
-                        .formatted(yaml(OF_PLAIN_GROUPS), yaml(GroupOption.OF_SUBSCRIPTIONS));
+                        .formatted(yaml(OF_PLAIN_GROUPS), yaml(GroupOption.OF_DURABLE_GROUPS));
         Path file = Files.writeString(directory.resolve("rotamq.yaml"), yaml);
 
         try (ApiBroker api = new ApiBroker(file, storage())) {
@@ -61,7 +61,7 @@ class DeclaredOptionsIT {
                     "{'name':'s','topics':['a'],'subscriptions':[{'share':'durable','filter':'a','type':'key_shared'}]}");
 
             set(api, "plain", OF_PLAIN_GROUPS);
-            set(api, "durable", GroupOption.OF_SUBSCRIPTIONS);
+            set(api, "durable", GroupOption.OF_DURABLE_GROUPS);
             assertInForce(api);
         }
         try (ApiBroker api = new ApiBroker(storage())) {
@@ -90,7 +90,7 @@ class DeclaredOptionsIT {
             assertThat(titles).containsOnlyOnce(option.label());
             assertThat(reference).contains(option.key() + "` |", option.help());
         }
-        GroupOption.OF_SUBSCRIPTIONS.forEach(
+        GroupOption.OF_DURABLE_GROUPS.forEach(
                 option -> assertThat(subscriptionFlags).contains(flag(option) + "="));
     }
 
@@ -116,7 +116,7 @@ class DeclaredOptionsIT {
     private static void assertInForce(ApiBroker api) {
         assertUnusual(api.get("/group?share=plain").path("settings"), OF_PLAIN_GROUPS);
         assertUnusual(
-                api.get("/group?share=durable").path("settings"), GroupOption.OF_SUBSCRIPTIONS);
+                api.get("/group?share=durable").path("settings"), GroupOption.OF_DURABLE_GROUPS);
     }
 
     private static void assertUnusual(JsonNode settings, List<GroupOption<?>> options) {

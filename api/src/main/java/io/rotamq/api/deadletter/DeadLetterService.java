@@ -9,10 +9,10 @@ import io.rotamq.core.stream.deadletter.DeadLetterRequest.Action;
 import io.rotamq.core.stream.deadletter.StoredDeadLetter;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
@@ -129,7 +129,7 @@ public final class DeadLetterService {
         return topic == null || !hasSubscriber(group, topic) ? store.name().orElse(null) : null;
     }
 
-    /** Whether a subscription other than the group's own matches the topic. */
+    /** Whether a group other than the group's own matches the topic. */
     private boolean hasSubscriber(SubscriptionFilter group, TopicName topic) {
         return !streams.host().routes().match(topic).without(group.toString()).isEmpty();
     }
@@ -342,8 +342,8 @@ public final class DeadLetterService {
         if (!group.isShared()) {
             return null; // a bridge
         }
-        Optional<SubscriptionDefinition> durable =
-                streams.catalog().serving(group).flatMap(each -> each.subscription(group));
+        Optional<GroupDefinition> durable =
+                streams.catalog().serving(group).flatMap(each -> each.group(group));
         return durable.isPresent()
                 ? durable.get().retry().deadLetterTopic()
                 : streams.host().routes().settingsOf(group).retry().deadLetterTopic();

@@ -30,7 +30,7 @@ public final class OptionFlags {
     public static CommandSpec add(
             Object command, List<GroupOption<?>> options, @Nullable GroupOptions defaults) {
         CommandSpec spec = CommandSpec.forAnnotatedObject(command);
-        if (options.containsAll(GroupOption.OF_SUBSCRIPTIONS)) {
+        if (options.containsAll(GroupOption.OF_DURABLE_GROUPS)) {
             String types = "Of a durable group: shared, key_shared, failover or exclusive.";
             spec.addOption(flag(TYPE, TYPE, "TYPE", types));
         }
@@ -127,7 +127,7 @@ public final class OptionFlags {
     private static String help(GroupOption<?> option, @Nullable GroupOptions defaults) {
         String choices = String.join(", ", OptionHelp.choices(option));
         Object standard =
-                defaults != null && GroupOption.OF_SUBSCRIPTIONS.contains(option)
+                defaults != null && GroupOption.OF_DURABLE_GROUPS.contains(option)
                         ? OptionSettings.json(defaults, option)
                         : "";
         return OptionHelp.summary(option)

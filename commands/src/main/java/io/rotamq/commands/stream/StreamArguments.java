@@ -35,7 +35,7 @@ class StreamArguments {
     }
 
     /** Also names one of its subscriptions. */
-    static final class OfSubscription extends StreamArguments {
+    static final class OfGroup extends StreamArguments {
         @Parameters(index = "1", paramLabel = "SHARE", description = "The share name.")
         String share = "";
 

@@ -77,7 +77,7 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
                 () ->
                         OptionFlags.add(
                                 command.method("subscribe"),
-                                GroupOption.OF_SUBSCRIPTIONS,
+                                GroupOption.OF_DURABLE_GROUPS,
                                 GroupOptions.DURABLE));
         all.put("unsubscribe", () -> "unsubscribe");
         return command.withNeeded(all, asked);
@@ -317,7 +317,7 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
                             + " gives no job up until you set a limit.")
     int subscribe(
             @Mixin JsonOptions api,
-            @Mixin StreamArguments.OfSubscription subscription,
+            @Mixin StreamArguments.OfGroup subscription,
             @Option(
                             names = "--start",
                             paramLabel = "POSITION",
@@ -343,7 +343,7 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
                             + " stream. Its workers become a plain group.")
     int unsubscribe(
             @Mixin JsonOptions api,
-            @Mixin StreamArguments.OfSubscription subscription,
+            @Mixin StreamArguments.OfGroup subscription,
             @Mixin DiscardOption discard) {
         return run(
                 api,

@@ -180,7 +180,7 @@ public final class StreamTables {
                                 + ", "
                                 + pairs(subscription, "dead-letters")));
         String[] options =
-                GroupOption.OF_SUBSCRIPTIONS.stream().map(GroupOption::key).toArray(String[]::new);
+                GroupOption.OF_DURABLE_GROUPS.stream().map(GroupOption::key).toArray(String[]::new);
         out.println(Table.escapeControls("Options: " + pairs(subscription, options)));
         if (!subscription.path("dead-letters-complete").asBoolean(true)) {
             out.println("There may be more dead letters: a partition has not been counted.");

@@ -120,7 +120,7 @@ public record DeclarationFile(
 
     private static StreamDefinition stream(RawValue.Entry entry) throws ConfigurationException {
         StreamDefinition stream = StreamOptions.stream(entry);
-        if (!stream.subscriptions().isEmpty()) {
+        if (!stream.groups().isEmpty()) {
             throw new Declaration<>(stream, entry, schemaOf(STREAMS))
                     .error(
                             "subscriptions: in this file, list them under groups, each with stream:"

@@ -13,7 +13,7 @@ import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.config.sharing.OptionSettings;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
@@ -116,21 +116,21 @@ public record DeclaredGroup(
         GroupOptions standard =
                 OptionSettings.durableDefaults(isGiven.test(GroupOption.MAX_ATTEMPTS.key()));
         boolean keyed = isGiven.test(StreamOption.KEY.key());
-        return texts(keyed ? SubscriptionType.KEY_SHARED : SubscriptionType.SHARED, standard);
+        return texts(keyed ? GroupType.KEY_SHARED : GroupType.SHARED, standard);
     }
 
     /** In the form of {@link #options}. */
-    public static Map<String, String> texts(SubscriptionType type, GroupOptions options) {
+    public static Map<String, String> texts(GroupType type, GroupOptions options) {
         Map<String, String> texts = new LinkedHashMap<>();
         texts.put(TYPE, type.label());
-        for (GroupOption<?> option : GroupOption.OF_SUBSCRIPTIONS) {
+        for (GroupOption<?> option : GroupOption.OF_DURABLE_GROUPS) {
             texts.put(option.key(), OptionSettings.json(options, option).toString());
         }
         return texts;
     }
 
     /** Its options, with this type if the file leaves that to the stream that it names. */
-    public Map<String, String> optionsWith(SubscriptionType ofStream) {
+    public Map<String, String> optionsWith(GroupType ofStream) {
         Map<String, String> all = new LinkedHashMap<>(options);
         if (!typed && stream != null) {
             all.put(TYPE, ofStream.label());
@@ -146,7 +146,7 @@ public record DeclaredGroup(
                         entry.origin(), entry.name(), required.key() + " is required");
             }
         }
-        Map<String, String> given = given(values, GroupOption.OF_SUBSCRIPTIONS);
+        Map<String, String> given = given(values, GroupOption.OF_DURABLE_GROUPS);
         putIfSet(values, StreamOptions.typeSetting(), TYPE, given);
         Map<String, String> ofStream = new LinkedHashMap<>();
         OF_STREAM.forEach(option -> putIfSet(values, option.setting(), option.key(), ofStream));

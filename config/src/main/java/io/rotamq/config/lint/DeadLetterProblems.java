@@ -5,8 +5,8 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.port.RetryPolicy;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.JobStatus;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import java.util.List;
 import java.util.Optional;
 
@@ -61,12 +61,12 @@ public final class DeadLetterProblems {
     }
 
     /** The same for a durable group, whose workers may give jobs up themselves. */
-    public static List<String> warnings(SubscriptionStatus status) {
+    public static List<String> warnings(GroupStatus status) {
         return settlesOnlyExplicitly(status) ? List.of() : warnings(status.definition().options());
     }
 
     /** Whether the group requires explicit settlement, or has workers and all of them use it. */
-    public static boolean settlesOnlyExplicitly(SubscriptionStatus status) {
+    public static boolean settlesOnlyExplicitly(GroupStatus status) {
         List<JobStatus.WorkerJobs> workers = status.jobs().workerJobs();
         return status.definition().get(GroupOption.SETTLE) == Settle.EXPLICIT
                 || (!workers.isEmpty()

@@ -22,8 +22,8 @@ import io.rotamq.config.sharing.SharingSettings;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.model.TopicFilters;
 import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.topic.TopicFilter;
@@ -224,7 +224,7 @@ public final class Lint {
             }
         }
         for (StreamDefinition stream : configuration.streams().declared()) {
-            for (SubscriptionDefinition each : stream.subscriptions()) {
+            for (GroupDefinition each : stream.groups()) {
                 DeadLetterProblems.unused(each.options())
                         .filter(_ -> each.get(GroupOption.SETTLE) != Settle.EXPLICIT)
                         .ifPresent(

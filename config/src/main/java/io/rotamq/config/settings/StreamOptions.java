@@ -19,13 +19,13 @@ import io.rotamq.core.stream.model.FieldSource;
 import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.GateOptions.Deduplicate;
 import io.rotamq.core.stream.model.GateOptions.Sequence;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,8 +37,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The options of streams and durable subscriptions: the same keys and values in the file and in the
- * API.
+ * The options of streams and durable groups: the same keys and values in the file and in the API.
  */
 public final class StreamOptions {
     private static final Setting<String> SHARE =
@@ -51,10 +50,10 @@ public final class StreamOptions {
                             "",
                             "Required. A topic filter within one of the stream's topics.")
                     .with(Caveat.NOT_A_LIST);
-    private static final Setting<SubscriptionType> TYPE =
+    private static final Setting<GroupType> TYPE =
             Setting.of(
                     "type",
-                    ValueTypes.choice(SubscriptionType.class),
+                    ValueTypes.choice(GroupType.class),
                     "shared",
                     "How messages are divided among workers. If the stream has a key other than"
                             + " `client-id`, or a gate, the default is `key_shared`.");
@@ -93,7 +92,7 @@ public final class StreamOptions {
 
     private StreamOptions() {}
 
-    public static Setting<SubscriptionType> typeSetting() {
+    public static Setting<GroupType> typeSetting() {
         return TYPE;
     }
 
@@ -147,11 +146,11 @@ public final class StreamOptions {
         if (stream.gate().isOn() && !values.isSet(StreamOption.KEY.setting())) {
             throw values.conflict(gateSource(stream.gate()).setting(), NEEDS_KEY);
         }
-        List<SubscriptionDefinition> subscriptions = new ArrayList<>();
+        List<GroupDefinition> groups = new ArrayList<>();
         for (RawValue.Entry each : values.get(SUBSCRIPTIONS)) {
-            subscriptions.add(subscription(each, stream.defaultType()));
+            groups.add(group(each, stream.defaultType()));
         }
-        return stream.with(0, subscriptions);
+        return stream.with(0, groups);
     }
 
     /** The refusal of a gate whose key nobody has named. */
@@ -205,12 +204,12 @@ public final class StreamOptions {
     }
 
     /** Reads a subscription from a request, which overrides the options in {@code base}. */
-    public static SubscriptionDefinition subscription(Map<String, ?> base, Map<?, ?> request)
+    public static GroupDefinition group(Map<String, ?> base, Map<?, ?> request)
             throws StreamException {
         try {
-            return subscription(
+            return group(
                     entry("subscription", SUBSCRIPTION, base, withRetryForRestored(request)),
-                    SubscriptionType.SHARED);
+                    GroupType.SHARED);
         } catch (ConfigurationException e) {
             throw invalid(e);
         }
@@ -226,15 +225,15 @@ public final class StreamOptions {
         return all;
     }
 
-    private static SubscriptionDefinition subscription(
-            RawValue.Entry entry, SubscriptionType standard) throws ConfigurationException {
+    private static GroupDefinition group(RawValue.Entry entry, GroupType standard)
+            throws ConfigurationException {
         Values values = require(entry, SHARE, FILTER);
         TopicFilter filter = TopicFilter.parse(values.get(FILTER));
         if (filter == null) {
             throw values.conflict(
                     FILTER, ValueTypes.quoted(values.get(FILTER)) + " is not a topic filter");
         }
-        return new SubscriptionDefinition(
+        return new GroupDefinition(
                 0,
                 values.get(SHARE),
                 filter,
@@ -263,19 +262,19 @@ public final class StreamOptions {
     }
 
     /** The options of a subscription in the form of a request. */
-    public static Map<String, Object> describe(SubscriptionDefinition subscription) {
+    public static Map<String, Object> describe(GroupDefinition group) {
         Map<String, Object> options = new LinkedHashMap<>();
-        options.put(SHARE.key(), subscription.share());
-        options.put(FILTER.key(), subscription.filter().toString());
-        options.put(TYPE.key(), subscription.type().label());
-        options.put(START.key(), subscription.start().toString());
-        options.putAll(describe(subscription.options()));
+        options.put(SHARE.key(), group.share());
+        options.put(FILTER.key(), group.filter().toString());
+        options.put(TYPE.key(), group.type().label());
+        options.put(START.key(), group.start().toString());
+        options.putAll(describe(group.options()));
         return options;
     }
 
     /** The options that a subscription stores, in the form of a request. */
     public static Map<String, Object> describe(GroupOptions options) {
-        return OptionSettings.describe(options, GroupOption.OF_SUBSCRIPTIONS);
+        return OptionSettings.describe(options, GroupOption.OF_DURABLE_GROUPS);
     }
 
     /** A key rule as a request gives it. */

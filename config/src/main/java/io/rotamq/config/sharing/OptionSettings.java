@@ -84,7 +84,7 @@ public final class OptionSettings {
 
     /** The settings of the options that a subscription stores. */
     public static List<Setting<?>> ofDurable() {
-        return GroupOption.OF_SUBSCRIPTIONS.stream()
+        return GroupOption.OF_DURABLE_GROUPS.stream()
                 .<Setting<?>>map(OptionSettings::ofDurable)
                 .toList();
     }
@@ -104,7 +104,7 @@ public final class OptionSettings {
 
     public static GroupOptions readDurable(Values values) {
         GroupOptions options = durableDefaults(values.isSet(ofDurable(GroupOption.MAX_ATTEMPTS)));
-        for (GroupOption<?> option : GroupOption.OF_SUBSCRIPTIONS) {
+        for (GroupOption<?> option : GroupOption.OF_DURABLE_GROUPS) {
             options = readIfSet(values, option, options);
         }
         return options;

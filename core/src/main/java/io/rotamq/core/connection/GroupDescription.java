@@ -7,9 +7,9 @@ import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.route.Routes;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.Subscribe;
 import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -33,7 +33,7 @@ final class GroupDescription {
         return catalog.serving(group)
                 .flatMap(
                         stream ->
-                                stream.subscription(group)
+                                stream.group(group)
                                         .map(each -> durable(each, stream.key(), sessionWindow)))
                 .or(() -> coming(group, catalog, sessionWindow))
                 .orElseGet(() -> plain(routes.settingsOf(group)));
@@ -42,10 +42,10 @@ final class GroupDescription {
     /** A worker may subscribe with a group's new filter before that has its first job. */
     private static Optional<List<UserProperty>> coming(
             SubscriptionFilter name, Catalog catalog, int sessionWindow) {
-        SubscriptionDefinition group = catalog.reserving(name).orElse(null);
+        GroupDefinition group = catalog.reserving(name).orElse(null);
         while (group != null && group.change() != null) {
             Optional<StreamDefinition> stream = catalog.find(group.change().stream());
-            SubscriptionDefinition next = group.afterFirstChange();
+            GroupDefinition next = group.afterFirstChange();
             if (next.group().equals(name)) {
                 return stream.map(each -> durable(next, each.key(), sessionWindow));
             }
@@ -55,7 +55,7 @@ final class GroupDescription {
     }
 
     private static List<UserProperty> durable(
-            SubscriptionDefinition group, RoutingKey key, int sessionWindow) {
+            GroupDefinition group, RoutingKey key, int sessionWindow) {
         List<UserProperty> all =
                 common(
                         "durable",
@@ -68,7 +68,7 @@ final class GroupDescription {
                 new UserProperty(
                         "group-max-inflight",
                         Integer.toString(window == 0 ? sessionWindow : window)));
-        if (group.type() == SubscriptionType.KEY_SHARED) {
+        if (group.type() == GroupType.KEY_SHARED) {
             all.add(new UserProperty("group-affinity", label(group.get(GroupOption.AFFINITY))));
         }
         return all;

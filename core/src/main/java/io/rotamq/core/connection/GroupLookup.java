@@ -7,11 +7,11 @@ import io.rotamq.core.retry.ErrorText;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.GateFigure;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Suback;
@@ -43,7 +43,7 @@ final class GroupLookup {
     private final List<UserProperty> requested;
     private final String name;
 
-    private record Found(StreamDefinition stream, SubscriptionDefinition group) {}
+    private record Found(StreamDefinition stream, GroupDefinition group) {}
 
     private GroupLookup(Streams streams, Subscribe subscribe, String name) {
         this.streams = streams;
@@ -155,7 +155,7 @@ final class GroupLookup {
     private List<Found> named() {
         List<Found> found = new ArrayList<>();
         for (StreamDefinition stream : streams.catalog().streams()) {
-            for (SubscriptionDefinition each : stream.subscriptions()) {
+            for (GroupDefinition each : stream.groups()) {
                 if (each.share().equals(name)
                         || each.group().toString().equals(name)
                         || each.otherNames().stream()
@@ -169,7 +169,7 @@ final class GroupLookup {
 
     /** Negative unless the leaders of all partitions have answered. */
     private static long backlog(StreamStatus status, Found found) {
-        for (SubscriptionStatus each : status.subscriptions()) {
+        for (GroupStatus each : status.groups()) {
             if (each.definition().id() == found.group.id()
                     && each.definition().change() == null
                     && each.partitions().size() == status.definition().partitions()

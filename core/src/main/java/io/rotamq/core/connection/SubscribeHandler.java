@@ -163,8 +163,8 @@ public final class SubscribeHandler {
     }
 
     /**
-     * In a cluster, a SUBSCRIBE that declares a durable subscription is handled once all nodes know
-     * it, or live messages would overtake stored ones.
+     * In a cluster, a SUBSCRIBE that declares a durable group is handled once all nodes know it, or
+     * live messages would overtake stored ones.
      */
     private boolean declaresFirst(
             Subscribe subscribe,

@@ -19,9 +19,9 @@ import io.rotamq.core.strategy.RoutingKeys;
 import io.rotamq.core.strategy.SkipReason;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.dispatch.DispatchPreview;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.trace.TraceEvent;
 import java.util.Comparator;
 import java.util.List;
@@ -98,18 +98,18 @@ public final class GroupExplainer {
                 : new Decision(Outcome.CHOSEN, idOf(worker), null);
     }
 
-    /** A durable subscription; {@code previews} lacks it unless this node leads the partition. */
+    /** A durable group; {@code previews} lacks it unless this node leads the partition. */
     public GroupExplanation durable(
             StreamDefinition stream,
-            SubscriptionDefinition subscription,
+            GroupDefinition group,
             String key,
             List<DispatchPreview> previews) {
-        String name = subscription.group().toString();
-        String type = subscription.type().label();
-        String affinity = affinity(subscription);
+        String name = group.group().toString();
+        String type = group.type().label();
+        String affinity = affinity(group);
         DispatchPreview preview =
                 previews.stream()
-                        .filter(each -> each.subscription().id() == subscription.id())
+                        .filter(each -> each.definition().id() == group.id())
                         .findFirst()
                         .orElse(null);
         if (preview == null) {
@@ -132,9 +132,8 @@ public final class GroupExplainer {
     }
 
     /** A group that would get the message in a stream which it does not read yet. */
-    public GroupExplanation changing(
-            StreamDefinition stream, SubscriptionDefinition group, String key) {
-        SubscriptionDefinition next = group.changed();
+    public GroupExplanation changing(StreamDefinition stream, GroupDefinition group, String key) {
+        GroupDefinition next = group.changed();
         return new GroupExplanation(
                 next.group().toString(),
                 next.type().label(),
@@ -147,20 +146,20 @@ public final class GroupExplainer {
                 List.of());
     }
 
-    private static @Nullable String affinity(SubscriptionDefinition group) {
-        return group.type() == SubscriptionType.KEY_SHARED
+    private static @Nullable String affinity(GroupDefinition group) {
+        return group.type() == GroupType.KEY_SHARED
                 ? TraceEvent.label(group.get(GroupOption.AFFINITY))
                 : null;
     }
 
     private static Decision decideDurable(DispatchPreview preview) {
-        SubscriptionDefinition subscription = preview.subscription();
-        boolean keyed = subscription.type() == SubscriptionType.KEY_SHARED;
+        GroupDefinition group = preview.definition();
+        boolean keyed = group.type() == GroupType.KEY_SHARED;
         DispatchPreview.Entry next = preview.next();
-        if (subscription.paused()) {
+        if (group.paused()) {
             return PAUSED;
         }
-        if (subscription.usesAnyFreeWorker()
+        if (group.usesAnyFreeWorker()
                 && preview.workers().stream().anyMatch(DispatchPreview.Entry::acceptsKey)) {
             return decideWithoutAffinity(next, preview.blocked());
         }
@@ -168,7 +167,7 @@ public final class GroupExplainer {
             boolean skipped =
                     keyed
                             && !preview.workers().isEmpty()
-                            && subscription.get(GroupOption.UNMATCHED_KEYS) != UnmatchedKeys.HOLD;
+                            && group.get(GroupOption.UNMATCHED_KEYS) != UnmatchedKeys.HOLD;
             return skipped
                     ? new Decision(Outcome.DROPPED, null, DropReason.KEY_FILTERED.label())
                     : new Decision(Outcome.WAITS, null, "no_member");

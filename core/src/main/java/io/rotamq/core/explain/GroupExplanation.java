@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one group would do with a message.
  *
- * @param strategy the strategy, or the type of a durable subscription
+ * @param strategy the strategy, or the type of a durable group
  * @param affinity null unless it is a durable {@code key_shared} group
  * @param origin why a plain group has that strategy
  * @param backlog messages queued on this node, or the lag of the partition

@@ -3,8 +3,8 @@ package io.rotamq.core.job;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.strategy.WorkerCapacity;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 
 /**
  * The options of a durable group that its workers' connections apply.
@@ -37,11 +37,11 @@ public record JobRules(
         /** Under {@code max-running}, it takes the place of a job that another worker could run. */
         NEVER;
 
-        private static Prefetch of(SubscriptionDefinition subscription) {
-            if (subscription.get(GroupOption.MAX_RUNNING) > 0) {
+        private static Prefetch of(GroupDefinition group) {
+            if (group.get(GroupOption.MAX_RUNNING) > 0) {
                 return NEVER;
             }
-            return subscription.usesAnyFreeWorker() ? ON_REQUEST : ALWAYS;
+            return group.usesAnyFreeWorker() ? ON_REQUEST : ALWAYS;
         }
 
         /** The most jobs that such a worker may hold. */
@@ -53,16 +53,15 @@ public record JobRules(
         }
     }
 
-    public static JobRules of(long streamId, int partitions, SubscriptionDefinition subscription) {
+    public static JobRules of(long streamId, int partitions, GroupDefinition group) {
         return new JobRules(
                 streamId,
-                subscription.get(GroupOption.ACK_TIMEOUT),
-                subscription.get(GroupOption.MAX_INFLIGHT),
-                subscription.get(GroupOption.SETTLE) == Settle.EXPLICIT,
-                subscription.type() != SubscriptionType.SHARED,
-                subscription.type() == SubscriptionType.FAILOVER
-                        || subscription.type() == SubscriptionType.EXCLUSIVE,
-                Prefetch.of(subscription),
-                LeaseRules.of(subscription, partitions));
+                group.get(GroupOption.ACK_TIMEOUT),
+                group.get(GroupOption.MAX_INFLIGHT),
+                group.get(GroupOption.SETTLE) == Settle.EXPLICIT,
+                group.type() != GroupType.SHARED,
+                group.type() == GroupType.FAILOVER || group.type() == GroupType.EXCLUSIVE,
+                Prefetch.of(group),
+                LeaseRules.of(group, partitions));
     }
 }

@@ -1,7 +1,7 @@
 package io.rotamq.core.job;
 
 import io.rotamq.core.port.GroupOption;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.GroupDefinition;
 import java.util.Locale;
 
 /**
@@ -20,7 +20,7 @@ public record LeaseRules(
 
     static final LeaseRules NONE = new LeaseRules(0, MAX_INTERVAL, 0, "shared", "none", 0);
 
-    public static LeaseRules of(SubscriptionDefinition group, int partitions) {
+    public static LeaseRules of(GroupDefinition group, int partitions) {
         long duration = group.get(GroupOption.LEASE);
         long ackTimeout = group.get(GroupOption.ACK_TIMEOUT);
         long interval =
@@ -36,7 +36,7 @@ public record LeaseRules(
                 lastAttemptOf(group));
     }
 
-    public static String orderOf(SubscriptionDefinition group) {
+    public static String orderOf(GroupDefinition group) {
         return switch (group.type()) {
             case SHARED -> "none";
             case KEY_SHARED -> "key";
@@ -45,7 +45,7 @@ public record LeaseRules(
     }
 
     /** With {@code retry-for}, no number of attempts tells a worker that it has the last. */
-    public static int lastAttemptOf(SubscriptionDefinition group) {
+    public static int lastAttemptOf(GroupDefinition group) {
         return group.get(GroupOption.RETRY_FOR) > 0 ? 0 : group.retry().maximumAttempts();
     }
 

@@ -39,7 +39,7 @@ public interface Authorizer {
     /** The filter is the real one, without a share prefix. */
     Decision subscribe(Identity client, TopicFilter filter);
 
-    /** Whether the client may be a worker of a share group. */
+    /** Whether the client may be a worker of a group. */
     default Decision join(Identity client, String shareName, TopicFilter filter) {
         return subscribe(client, filter);
     }

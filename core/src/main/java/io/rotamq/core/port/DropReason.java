@@ -50,7 +50,7 @@ public enum DropReason {
     PEER_LOST,
     /** Its delivery attempts are used up, and no dead-letter subscription took it. */
     MAX_ATTEMPTS,
-    /** A stream's retention removed it before a durable subscription acknowledged it. */
+    /** A stream's retention removed it before a durable group acknowledged it. */
     RETENTION,
     /** An operator purged the backlog. */
     PURGED,

@@ -328,8 +328,8 @@ public record GroupOption<T>(
 
     public static final List<GroupOption<?>> ALL = List.copyOf(DECLARED);
 
-    /** Those that a durable subscription stores. */
-    public static final List<GroupOption<?>> OF_SUBSCRIPTIONS = in(BOTH, DURABLE);
+    /** Those that a durable group stores. */
+    public static final List<GroupOption<?>> OF_DURABLE_GROUPS = in(BOTH, DURABLE);
 
     private record Draft<T>(String key, Scope scope, OptionType<T> type, Defaults<T> value) {
 

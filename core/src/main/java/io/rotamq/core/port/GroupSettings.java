@@ -3,7 +3,7 @@ package io.rotamq.core.port;
 import java.util.Set;
 
 /**
- * How one share group behaves.
+ * How one group behaves.
  *
  * @param rule the origin of these settings, for display: {@code default}, or the rule's patterns
  * @param maximumWorkers the limit on the group's sessions; further ones are refused

@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes a group's backlog into its stream, in place of the group's workers. */
 public interface BacklogSink {
-    /** The identifier of the durable subscription that gets the messages. Any thread. */
-    long subscription();
+    /** The identifier of the durable group that gets the messages. Any thread. */
+    long groupId();
 
-    /** The identifier of that subscription's stream. Any thread. */
+    /** The identifier of that group's stream. Any thread. */
     long stream();
 
     /** On the group's owner shard. The sink requests a dispatch when it has room again. */

@@ -1,6 +1,6 @@
 package io.rotamq.core.source;
 
-/** Feeds a share group in place of live publishes. Called on any shard; must only post work. */
+/** Feeds a group in place of live publishes. Called on any shard; must only post work. */
 public interface GroupSource {
     /** A worker joined, left, subscribed again, connected or disconnected. */
     void workersChanged();

@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** The share groups of a node that have a source, by {@code $share/name/filter}. Any thread. */
+/** The groups of a node that have a source, by {@code $share/name/filter}. Any thread. */
 public final class GroupSources {
     private final Map<String, GroupSource> sources = new ConcurrentHashMap<>();
     private final Map<String, BacklogSink> sinks = new ConcurrentHashMap<>();

@@ -14,12 +14,12 @@ import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.core.stream.model.GateOptions;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.BufferUnderflowException;
@@ -73,7 +73,7 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
                     "unmatched-keys");
 
     private static final List<GroupOption<?>> EXTENSIONS =
-            GroupOption.OF_SUBSCRIPTIONS.stream()
+            GroupOption.OF_DURABLE_GROUPS.stream()
                     .filter(option -> !FIXED.contains(option.key()))
                     .toList();
 
@@ -98,9 +98,9 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
         out.u64(retention.maxAge()).u64(retention.maxBytes()).u64(retention.maxMessages());
         out.u8(retention.untilAcknowledged() ? 1 : 0)
                 .u8(stream.clientSubscriptions() ? 1 : 0)
-                .u32(stream.subscriptions().size());
-        stream.subscriptions().forEach(each -> put(out, each));
-        stream.subscriptions().forEach(each -> putExtensions(out, each));
+                .u32(stream.groups().size());
+        stream.groups().forEach(each -> put(out, each));
+        stream.groups().forEach(each -> putExtensions(out, each));
         FormerDefaults.idsWith(stream).forEach(id -> text(text(out.u64(id), MEANT), ""));
         for (Map<String, String> fields :
                 List.of(stream.gate().encode(), stream.slots().encode())) {
@@ -113,7 +113,7 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
         if (stream.hasSeveralChanges()) {
             return SEVERAL_CHANGES_VERSION;
         }
-        if (stream.subscriptions().stream().anyMatch(each -> !ChangeFields.of(each).isEmpty())) {
+        if (stream.groups().stream().anyMatch(each -> !ChangeFields.of(each).isEmpty())) {
             return CHANGE_VERSION;
         }
         if (stream.key() instanceof RoutingKey.Json) {
@@ -122,38 +122,35 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
         return stream.slots().places().isEmpty() ? VERSION : MAPPED_VERSION;
     }
 
-    private static void put(Batch out, SubscriptionDefinition subscription) {
-        RetryPolicy retry = subscription.retry();
-        text(out.u64(subscription.id()), subscription.share());
-        text(out, subscription.filter().toString());
-        text(out, subscription.type().name());
-        text(out, subscription.start().toString());
+    private static void put(Batch out, GroupDefinition group) {
+        RetryPolicy retry = group.retry();
+        text(out.u64(group.id()), group.share());
+        text(out, group.filter().toString());
+        text(out, group.type().name());
+        text(out, group.start().toString());
         out.u64(retry.ackTimeout()).u32(retry.maximumAttempts()).u64(retry.maximumDelay());
         text(out, Objects.toString(retry.deadLetterTopic(), ""));
-        out.u64(subscription.get(GroupOption.RETRY_DELAY));
-        text(out, subscription.get(GroupOption.ON_REJECT).name());
-        text(out, subscription.get(GroupOption.UNMATCHED_KEYS).name());
-        out.u8(subscription.paused() ? 1 : 0);
+        out.u64(group.get(GroupOption.RETRY_DELAY));
+        text(out, group.get(GroupOption.ON_REJECT).name());
+        text(out, group.get(GroupOption.UNMATCHED_KEYS).name());
+        out.u8(group.paused() ? 1 : 0);
     }
 
     /**
      * Options that the first format lacks follow it as identifier, name and value, unless they have
      * the default of a plain group. A reader skips those that it does not know.
      */
-    private static void putExtensions(Batch out, SubscriptionDefinition subscription) {
-        if (subscription.backlog() != SubscriptionDefinition.Backlog.NONE) {
-            text(text(out.u64(subscription.id()), BACKLOG), subscription.backlog().name());
+    private static void putExtensions(Batch out, GroupDefinition group) {
+        if (group.backlog() != GroupDefinition.Backlog.NONE) {
+            text(text(out.u64(group.id()), BACKLOG), group.backlog().name());
         }
-        ChangeFields.of(subscription)
+        ChangeFields.of(group)
                 .forEach(
-                        field ->
-                                text(
-                                        text(out.u64(subscription.id()), field.getKey()),
-                                        field.getValue()));
+                        field -> text(text(out.u64(group.id()), field.getKey()), field.getValue()));
         for (GroupOption<?> option : EXTENSIONS) {
-            if (!subscription.options().isDefault(option)) {
-                Object value = subscription.get(option);
-                text(out.u64(subscription.id()), option.key());
+            if (!group.options().isDefault(option)) {
+                Object value = group.get(option);
+                text(out.u64(group.id()), option.key());
                 text(
                         out,
                         Objects.toString(
@@ -163,7 +160,7 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
         }
     }
 
-    /** An identifier is that of the stream or of one of its subscriptions. */
+    /** An identifier is that of the stream or of one of its groups. */
     private static StreamDefinition withExtensions(
             StreamDefinition base, ByteBuffer in, boolean asStored) {
         StreamDefinition stream = base;
@@ -176,9 +173,9 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
                 meant.add(id);
                 continue;
             }
-            SubscriptionDefinition subscription = stream.subscription(id).orElse(null);
-            if (subscription != null) {
-                stream = stream.with(extended(subscription, name, value));
+            GroupDefinition group = stream.group(id).orElse(null);
+            if (group != null) {
+                stream = stream.with(extended(group, name, value));
             }
             if (id == stream.id()) {
                 stream = stream.with(stream.gate().decode(name, value));
@@ -188,19 +185,15 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
         return asStored ? stream : FormerDefaults.replace(stream, meant);
     }
 
-    private static SubscriptionDefinition extended(
-            SubscriptionDefinition subscription, String name, String value) {
+    private static GroupDefinition extended(GroupDefinition group, String name, String value) {
         if (name.equals(BACKLOG)) {
-            return subscription.withBacklog(SubscriptionDefinition.Backlog.valueOf(value));
+            return group.withBacklog(GroupDefinition.Backlog.valueOf(value));
         }
         return EXTENSIONS.stream()
                 .filter(option -> option.key().equals(name))
                 .findFirst()
-                .map(
-                        option ->
-                                subscription.withOptions(
-                                        with(subscription.options(), option, value)))
-                .orElseGet(() -> ChangeFields.apply(subscription, name, value));
+                .map(option -> group.withOptions(with(group.options(), option, value)))
+                .orElseGet(() -> ChangeFields.apply(group, name, value));
     }
 
     @SuppressWarnings("unchecked") // each case gives the type's own T
@@ -308,7 +301,7 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
                                                     in.getLong(),
                                                     flag(in)),
                                             flag(in),
-                                            list(in, CatalogRecord::subscription),
+                                            list(in, CatalogRecord::group),
                                             GateOptions.NONE,
                                             SlotMap.NONE),
                                     in,
@@ -321,12 +314,12 @@ public record CatalogRecord(StreamDefinition stream, boolean deleted) {
         }
     }
 
-    private static SubscriptionDefinition subscription(ByteBuffer in) {
-        return new SubscriptionDefinition(
+    private static GroupDefinition group(ByteBuffer in) {
+        return new GroupDefinition(
                 in.getLong(),
                 text(in),
                 filter(in),
-                SubscriptionType.valueOf(text(in)),
+                GroupType.valueOf(text(in)),
                 Position.parse(text(in)).orElseThrow(IllegalArgumentException::new),
                 GroupOptions.DEFAULTS
                         .with(

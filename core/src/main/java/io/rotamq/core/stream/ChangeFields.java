@@ -1,11 +1,11 @@
 package io.rotamq.core.stream;
 
 import io.rotamq.core.choice.RoutingKeyText;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition.Change;
-import io.rotamq.core.stream.model.SubscriptionDefinition.Database;
-import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupDefinition.Change;
+import io.rotamq.core.stream.model.GroupDefinition.Database;
+import io.rotamq.core.stream.model.GroupDefinition.FormerStream;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A subscription's former filters and streams, its changes and its databases, as names and values
- * of a stored definition.
+ * A group's former filters and streams, its changes and its databases, as names and values of a
+ * stored definition.
  */
 final class ChangeFields {
     private static final String FORMER_FILTER = "former-filter";
@@ -35,15 +35,12 @@ final class ChangeFields {
 
     private ChangeFields() {}
 
-    static List<Map.Entry<String, String>> of(SubscriptionDefinition subscription) {
+    static List<Map.Entry<String, String>> of(GroupDefinition group) {
         List<Map.Entry<String, String>> fields = new ArrayList<>();
-        subscription
-                .formerFilters()
+        group.formerFilters()
                 .forEach(each -> fields.add(Map.entry(FORMER_FILTER, each.toString())));
-        subscription
-                .formerStreams()
-                .forEach(each -> fields.add(Map.entry(FORMER_STREAM, encode(each))));
-        for (Change change : subscription.changes()) {
+        group.formerStreams().forEach(each -> fields.add(Map.entry(FORMER_STREAM, encode(each))));
+        for (Change change : group.changes()) {
             fields.add(
                     Map.entry(
                             CHANGE,
@@ -62,7 +59,7 @@ final class ChangeFields {
                                         .collect(Collectors.joining(" "))));
             }
         }
-        for (Database each : subscription.databases()) {
+        for (Database each : group.databases()) {
             List<String> parts = new ArrayList<>(List.of(each.id(), each.label()));
             parts.addAll(each.keys());
             fields.add(Map.entry(DATABASE, String.join(SEPARATOR, parts)));
@@ -71,7 +68,7 @@ final class ChangeFields {
     }
 
     /** With one field of {@link #of}; other names change nothing. */
-    static SubscriptionDefinition apply(SubscriptionDefinition to, String name, String value) {
+    static GroupDefinition apply(GroupDefinition to, String name, String value) {
         if (name.equals(FORMER_STREAM)) {
             return to.withFormerStream(decode(value));
         }
@@ -91,7 +88,7 @@ final class ChangeFields {
                     new Change(
                             words[0],
                             filter(words[3]),
-                            SubscriptionType.valueOf(words[1]),
+                            GroupType.valueOf(words[1]),
                             Boolean.parseBoolean(words[2]),
                             List.of(),
                             null));
@@ -107,7 +104,7 @@ final class ChangeFields {
                 SEPARATOR,
                 Long.toString(stream.id()),
                 stream.name(),
-                Long.toString(stream.subscription()),
+                Long.toString(stream.groupId()),
                 stream.filter().toString(),
                 stream.type().name(),
                 Long.toString(stream.sealedAt()),
@@ -124,7 +121,7 @@ final class ChangeFields {
                         .orElseThrow(IllegalArgumentException::new),
                 Long.parseLong(parts[2]),
                 filter(parts[3]),
-                SubscriptionType.valueOf(parts[4]),
+                GroupType.valueOf(parts[4]),
                 Long.parseLong(parts[5]),
                 parts[6].isEmpty() ? List.of() : List.of(parts[6].split(" ")));
     }

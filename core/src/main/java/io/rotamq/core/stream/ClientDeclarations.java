@@ -7,11 +7,11 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -57,7 +57,7 @@ final class ClientDeclarations {
     /**
      * @param text where the group starts, as the client has written it
      */
-    void declare(SubscriptionFilter group, SubscriptionType type, @Nullable String text)
+    void declare(SubscriptionFilter group, GroupType type, @Nullable String text)
             throws StreamException {
         Position start =
                 text == null
@@ -67,8 +67,8 @@ final class ClientDeclarations {
                                         () ->
                                                 StreamException.invalid(
                                                         "start must be " + Position.ALLOWED));
-        SubscriptionDefinition declared =
-                new SubscriptionDefinition(
+        GroupDefinition declared =
+                new GroupDefinition(
                         0,
                         String.valueOf(group.shareName()),
                         group.filter(),

@@ -11,6 +11,9 @@ import io.rotamq.core.stream.jobs.JobReply;
 import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupDefinition.Change;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.KeySample;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -18,9 +21,6 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.StreamStatus.PartitionStatus;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition.Change;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.purge.PurgeReply;
 import io.rotamq.core.stream.purge.PurgeRequest;
 import io.rotamq.core.stream.seek.SeekRequest;
@@ -68,7 +68,7 @@ final class DryRunBackend implements StreamBackend {
     }
 
     private void checkStarts(
-            StreamDefinition stream, List<SubscriptionDefinition> added, Callback<Boolean> then) {
+            StreamDefinition stream, List<GroupDefinition> added, Callback<Boolean> then) {
         if (added.stream().noneMatch(each -> each.start() instanceof Position.Offset)) {
             then.done(true);
             return;
@@ -86,10 +86,10 @@ final class DryRunBackend implements StreamBackend {
     }
 
     private static void checkRanges(
-            StreamStatus status, List<SubscriptionDefinition> added, Callback<Boolean> then) {
+            StreamStatus status, List<GroupDefinition> added, Callback<Boolean> then) {
         try {
             for (PartitionStatus partition : status.partitions()) {
-                for (SubscriptionDefinition each : added) {
+                for (GroupDefinition each : added) {
                     partition.checkRange(each.start());
                 }
             }
@@ -107,12 +107,12 @@ final class DryRunBackend implements StreamBackend {
     private static Catalog settled(Catalog catalog) throws StreamException {
         Catalog next = catalog;
         for (StreamDefinition stream : catalog.streams()) {
-            for (SubscriptionDefinition group : stream.subscriptions()) {
+            for (GroupDefinition group : stream.groups()) {
                 if (group.change() != null) {
                     next = next.with(next.get(stream.name()).with(sealed(group, stream, catalog)));
                 }
             }
-            SubscriptionDefinition importing = stream.importing().orElse(null);
+            GroupDefinition importing = stream.importing().orElse(null);
             if (importing != null && importing.id() < 0) {
                 next = next.withImported(importing.group(), importing.id());
             }
@@ -120,8 +120,8 @@ final class DryRunBackend implements StreamBackend {
         return next;
     }
 
-    private static SubscriptionDefinition sealed(
-            SubscriptionDefinition group, StreamDefinition stream, Catalog catalog)
+    private static GroupDefinition sealed(
+            GroupDefinition group, StreamDefinition stream, Catalog catalog)
             throws StreamException {
         List<Change> changes = new ArrayList<>();
         StreamDefinition source = stream;
@@ -137,20 +137,19 @@ final class DryRunBackend implements StreamBackend {
     public void status(StreamDefinition stream, Callback<StreamStatus> then) {
         List<PartitionStatus> partitions =
                 stream.indexes().stream().map(each -> new PartitionStatus(each, 0, 0, 0)).toList();
-        List<SubscriptionStatus.Progress> cursors =
+        List<GroupStatus.Progress> cursors =
                 stream.indexes().stream().map(DryRunBackend::atStart).toList();
-        List<SubscriptionStatus> groups =
-                stream.subscriptions().stream()
-                        .map(each -> new SubscriptionStatus(each, List.of(), cursors, Map.of()))
+        List<GroupStatus> groups =
+                stream.groups().stream()
+                        .map(each -> new GroupStatus(each, List.of(), cursors, Map.of()))
                         .toList();
         then.done(
                 new StreamStatus(
                         stream, 0, partitions, groups, List.of(), Map.of(), KeySample.NONE));
     }
 
-    private static SubscriptionStatus.Progress atStart(int partition) {
-        return new SubscriptionStatus.Progress(
-                partition, 0, 0, 0, 0, null, SubscriptionStatus.BlockedKeys.NONE);
+    private static GroupStatus.Progress atStart(int partition) {
+        return new GroupStatus.Progress(partition, 0, 0, 0, 0, null, GroupStatus.BlockedKeys.NONE);
     }
 
     @Override
@@ -170,7 +169,7 @@ final class DryRunBackend implements StreamBackend {
     @Override
     public void seek(
             StreamDefinition stream,
-            SubscriptionDefinition subscription,
+            GroupDefinition group,
             List<Integer> partitions,
             SeekRequest request,
             Callback<SeekResult> then) {

@@ -5,9 +5,9 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.GroupSettings.UnmatchedKeys;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ final class FormerDefaults {
         if (!retention(stream).equals(stream.retention())) {
             ids.add(stream.id());
         }
-        for (SubscriptionDefinition each : stream.subscriptions()) {
+        for (GroupDefinition each : stream.groups()) {
             if (!options(each.options()).equals(each.options())) {
                 ids.add(each.id());
             }
@@ -47,7 +47,7 @@ final class FormerDefaults {
                 stream.key(),
                 meant.contains(stream.id()) ? stream.retention() : retention(stream),
                 stream.clientSubscriptions(),
-                stream.subscriptions().stream()
+                stream.groups().stream()
                         .map(
                                 each ->
                                         meant.contains(each.id())

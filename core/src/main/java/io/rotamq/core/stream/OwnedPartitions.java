@@ -11,7 +11,7 @@ import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.delay.DelayedQueue;
 import io.rotamq.core.stream.dispatch.DispatchPreview;
-import io.rotamq.core.stream.dispatch.DurableSubscription;
+import io.rotamq.core.stream.dispatch.DurableGroup;
 import io.rotamq.core.stream.dispatch.PartitionJobs;
 import io.rotamq.core.stream.dispatch.WorkerPool;
 import io.rotamq.core.stream.gate.GapRequest;
@@ -27,12 +27,12 @@ import io.rotamq.core.stream.log.RetentionEnforcer;
 import io.rotamq.core.stream.log.StreamIds;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.DelayedStream;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.purge.PurgeReply;
 import io.rotamq.core.stream.purge.PurgeRequest;
 import io.rotamq.core.stream.purge.Purges;
@@ -50,8 +50,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partitions of a stream that this node owns, with their subscriptions and retention. Owned by
- * the stream's shard. A standalone broker, whose partitions never change, may also start the queued
+ * The partitions of a stream that this node owns, with their groups and retention. Owned by the
+ * stream's shard. A standalone broker, whose partitions never change, may also start the queued
  * operations from other threads.
  */
 public final class OwnedPartitions {
@@ -68,7 +68,7 @@ public final class OwnedPartitions {
     private final Map<Integer, Partition> partitions = new TreeMap<>();
     private final StreamRetention retention;
     private final Purges purges;
-    private final Map<Long, DurableSubscription> subscriptions = new LinkedHashMap<>();
+    private final Map<Long, DurableGroup> groups = new LinkedHashMap<>();
     private final StreamGates gates;
     private final KeySampler keys;
 
@@ -85,7 +85,7 @@ public final class OwnedPartitions {
         this.subject = LogSubject.of("stream", definition.name());
         this.keys = new KeySampler(definition);
         this.operations = new OperationQueue(loop);
-        this.purges = new Purges(loop, subscriptions.values());
+        this.purges = new Purges(loop, groups.values());
         this.deadLetters =
                 new DeadLetterQueues(
                         definition.name(),
@@ -97,7 +97,7 @@ public final class OwnedPartitions {
                         loop,
                         () -> this.definition,
                         this::partitions,
-                        subscriptions.values(),
+                        groups.values(),
                         deadLetters,
                         new Events()::failed);
         this.gates =
@@ -129,7 +129,7 @@ public final class OwnedPartitions {
     public void attach(Partition partition, Callback<List<Long>> then) {
         add(partition);
         Callback.all(
-                List.copyOf(subscriptions.values()),
+                List.copyOf(groups.values()),
                 (each, opened) -> each.open(partition, start(each.definition(), null), opened),
                 then);
     }
@@ -141,7 +141,7 @@ public final class OwnedPartitions {
         gates.remove(partition);
         if (partitions.remove(partition.index(), partition)) {
             retention.enforcer.remove(partition);
-            subscriptions.values().forEach(each -> each.detach(partition));
+            groups.values().forEach(each -> each.detach(partition));
         }
     }
 
@@ -159,12 +159,12 @@ public final class OwnedPartitions {
 
     /** Whether a dead letter is on its way, whose job the next leader would deliver again. */
     public boolean isGivingUp(Partition partition) {
-        return subscriptions.values().stream().anyMatch(each -> each.isGivingUp(partition));
+        return groups.values().stream().anyMatch(each -> each.isGivingUp(partition));
     }
 
     /** Leaves the jobs in flight to the next leader, by the cursors that are saved next. */
     public void handOver(Partition partition) {
-        subscriptions.values().forEach(each -> each.handOver(partition));
+        groups.values().forEach(each -> each.handOver(partition));
     }
 
     /** That of this node's latest term as the leader. */
@@ -177,9 +177,7 @@ public final class OwnedPartitions {
 
     public void saveCursors(Partition partition, Callback<List<Long>> then) {
         Callback.all(
-                List.copyOf(subscriptions.values()),
-                (each, saved) -> each.save(partition, saved),
-                then);
+                List.copyOf(groups.values()), (each, saved) -> each.save(partition, saved), then);
     }
 
     public StreamGates gates() {
@@ -222,14 +220,14 @@ public final class OwnedPartitions {
     }
 
     /**
-     * Starts a subscription. Call it before the group stops getting live messages, so that none
-     * falls in between.
+     * Starts a group. Call it before the group stops getting live messages, so that none falls in
+     * between.
      *
      * @param isNew false if it was found in the store
-     * @param cutover null unless the subscription takes over a plain group
+     * @param cutover null unless the group takes over a plain group
      */
     public void subscribe(
-            SubscriptionDefinition added,
+            GroupDefinition added,
             boolean isNew,
             @Nullable Cutover cutover,
             Supplier<WorkerPool> group,
@@ -238,8 +236,8 @@ public final class OwnedPartitions {
         if (isNew) {
             partitions.values().forEach(each -> ends.put(each, each.end()));
         }
-        DurableSubscription subscription =
-                new DurableSubscription(
+        DurableGroup durableGroup =
+                new DurableGroup(
                         definition,
                         added,
                         group.get(),
@@ -248,13 +246,13 @@ public final class OwnedPartitions {
                         home.streams().parking(),
                         home.streams().changes().counts(added));
         // Known at once, so that retention waits for it.
-        loop.execute(() -> subscriptions.put(added.id(), subscription));
+        loop.execute(() -> groups.put(added.id(), durableGroup));
         Consumer<Callback<List<Long>>> open =
                 opened ->
                         Callback.all(
                                 partitions(),
                                 (each, done) ->
-                                        subscription.open(each, start(added, ends.get(each)), done),
+                                        durableGroup.open(each, start(added, ends.get(each)), done),
                                 opened);
         if (cutover == null) {
             operations.submit(open, then);
@@ -265,39 +263,39 @@ public final class OwnedPartitions {
     }
 
     /** Where the end at the declaration is unknown, the identifier gives the time of it. */
-    private static Position start(SubscriptionDefinition subscription, @Nullable Long end) {
-        if (!(subscription.start() instanceof Position.Latest)) {
-            return subscription.start();
+    private static Position start(GroupDefinition group, @Nullable Long end) {
+        if (!(group.start() instanceof Position.Latest)) {
+            return group.start();
         }
-        return end == null ? new Position.Time(subscription.id()) : new Position.Offset(end);
+        return end == null ? new Position.Time(group.id()) : new Position.Offset(end);
     }
 
-    public void unsubscribe(SubscriptionDefinition removed, Callback<List<Long>> then) {
+    public void unsubscribe(GroupDefinition removed, Callback<List<Long>> then) {
         operations.submit(
                 deleted ->
-                        Objects.requireNonNull(subscriptions.remove(removed.id()))
+                        Objects.requireNonNull(groups.remove(removed.id()))
                                 .delete(partitions(), deleted),
                 then);
     }
 
-    /** Applies the settings of the stream and of its running subscriptions. */
+    /** Applies the settings of the stream and of its running groups. */
     public void update(StreamDefinition next, Callback<List<Long>> then) {
         operations.submit(
                 updated -> {
                     definition = next;
                     gates.update(next.gate(), partitions.values());
-                    next.subscriptions().forEach(each -> running(each).update(each));
+                    next.groups().forEach(each -> running(each).update(each));
                     updated.done(List.of());
                 },
                 then);
     }
 
     public void seek(
-            SubscriptionDefinition subscription,
+            GroupDefinition group,
             List<Partition> chosen,
             SeekRequest request,
             Callback<SeekResult> then) {
-        operations.submit(moved -> running(subscription).seek(chosen, request, moved), then);
+        operations.submit(moved -> running(group).seek(chosen, request, moved), then);
     }
 
     public void purge(Partition partition, PurgeRequest request, Callback<PurgeReply> then) {
@@ -312,8 +310,8 @@ public final class OwnedPartitions {
     public void jobs(Partition partition, JobRequest request, Callback<JobReply> then) {
         loop.execute(
                 () -> {
-                    DurableSubscription subscription = subscriptions.get(request.subscription());
-                    PartitionJobs jobs = subscription == null ? null : subscription.jobs(partition);
+                    DurableGroup group = groups.get(request.groupId());
+                    PartitionJobs jobs = group == null ? null : group.jobs(partition);
                     if (jobs == null) {
                         then.failed(
                                 StreamException.unavailable(
@@ -352,7 +350,7 @@ public final class OwnedPartitions {
         loop.execute(
                 () ->
                         then.accept(
-                                subscriptions.values().stream()
+                                groups.values().stream()
                                         .flatMap(each -> each.preview(partition, key).stream())
                                         .toList()));
     }
@@ -365,9 +363,7 @@ public final class OwnedPartitions {
                                         definition,
                                         appended,
                                         sizes(),
-                                        subscriptions.values().stream()
-                                                .map(DurableSubscription::status)
-                                                .toList(),
+                                        groups.values().stream().map(DurableGroup::status).toList(),
                                         List.of(),
                                         gates.figures(),
                                         keys.sample(partitions.values()))));
@@ -393,7 +389,7 @@ public final class OwnedPartitions {
                 () -> {
                     stopped = true;
                     retention.stop();
-                    subscriptions.values().forEach(DurableSubscription::stop);
+                    groups.values().forEach(DurableGroup::stop);
                 });
     }
 
@@ -402,7 +398,7 @@ public final class OwnedPartitions {
                 deleted -> {
                     stopped = true;
                     retention.stop();
-                    subscriptions.values().forEach(DurableSubscription::close);
+                    groups.values().forEach(DurableGroup::close);
                     partitions().forEach(Partition::close);
                     partitions().forEach(gates::remove);
                     Callback.all(
@@ -413,8 +409,8 @@ public final class OwnedPartitions {
                 then);
     }
 
-    private DurableSubscription running(SubscriptionDefinition subscription) {
-        return Objects.requireNonNull(subscriptions.get(subscription.id()));
+    private DurableGroup running(GroupDefinition group) {
+        return Objects.requireNonNull(groups.get(group.id()));
     }
 
     private void tick() {
@@ -423,7 +419,7 @@ public final class OwnedPartitions {
         }
         long now = loop.now();
         loop.schedule(now + TICK_MILLIS, this::tick);
-        subscriptions.values().forEach(DurableSubscription::tick);
+        groups.values().forEach(DurableGroup::tick);
         gates.tick();
         if (delayed != null) {
             delayed.start();
@@ -431,7 +427,7 @@ public final class OwnedPartitions {
         if (retention.isDue()) {
             retention.run();
             keys.sample(partitions.values());
-            subscriptions.values().forEach(DurableSubscription::refreshAges);
+            groups.values().forEach(DurableGroup::refreshAges);
         }
     }
 
@@ -444,14 +440,14 @@ public final class OwnedPartitions {
         @Override
         public void committed(int records) {
             appended += records;
-            subscriptions.values().forEach(DurableSubscription::wake);
+            groups.values().forEach(DurableGroup::wake);
         }
 
         @Override
         public long neededFrom(Partition partition) {
             long needed = partition.end();
-            for (DurableSubscription subscription : subscriptions.values()) {
-                needed = Math.min(needed, subscription.neededFrom(partition));
+            for (DurableGroup group : groups.values()) {
+                needed = Math.min(needed, group.neededFrom(partition));
             }
             return needed;
         }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A stream's writers and this node's partitions of it, for a group that leaves it. */
 public record OwnedSource(Stream capture, OwnedPartitions owned) implements SourceStream {
-    /** No subscription has the identifier 0. */
+    /** No group has the identifier 0. */
     private static final String UNUSED_CURSOR = "0";
 
     @Override
@@ -40,7 +40,7 @@ public record OwnedSource(Stream capture, OwnedPartitions owned) implements Sour
         }
     }
 
-    /** Without a subscription nothing was written, but only a write shows who leads. */
+    /** Without a group nothing was written, but only a write shows who leads. */
     private static void confirm(Partition partition, List<Long> saved, Callback<List<Long>> then) {
         if (saved.isEmpty()) {
             partition.log().deleteCursor(UNUSED_CURSOR, then.after(_ -> then.done(saved)));
@@ -59,7 +59,7 @@ public record OwnedSource(Stream capture, OwnedPartitions owned) implements Sour
     }
 
     @Override
-    public void fence(long subscription, Callback<List<Boolean>> then) {
-        owned.gates().fence(subscription, then);
+    public void fence(long groupId, Callback<List<Boolean>> then) {
+        owned.gates().fence(groupId, then);
     }
 }

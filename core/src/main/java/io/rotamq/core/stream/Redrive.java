@@ -12,10 +12,10 @@ import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.failure.RedrivenJob;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.purge.LetterOrigin;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -39,8 +39,8 @@ public final class Redrive implements DeadLetterQueue.Groups {
     }
 
     /** The cursor in the dead-letter stream in which earlier releases recorded their redrives. */
-    public static String cursorName(SubscriptionDefinition subscription) {
-        return "redrive-" + subscription.id();
+    public static String cursorName(GroupDefinition group) {
+        return "redrive-" + group.id();
     }
 
     @Override
@@ -48,7 +48,7 @@ public final class Redrive implements DeadLetterQueue.Groups {
         Catalog catalog = streams.catalog();
         Map<String, String> names = new LinkedHashMap<>();
         for (StreamDefinition stream : catalog.streams()) {
-            for (SubscriptionDefinition each : stream.subscriptions()) {
+            for (GroupDefinition each : stream.groups()) {
                 names.put(each.group().toString(), cursorName(each));
             }
         }
@@ -97,10 +97,10 @@ public final class Redrive implements DeadLetterQueue.Groups {
                             outcome -> report(group, outcome, then));
             return;
         }
-        SubscriptionDefinition subscription = stream.subscription(group).orElseThrow();
-        List<StreamDefinition> later = catalog.laterStreams(subscription);
+        GroupDefinition definition = stream.group(group).orElseThrow();
+        List<StreamDefinition> later = catalog.laterStreams(definition);
         // During a change it is a later job. The new stream has no other group to keep it from.
-        SubscriptionDefinition reader = subscription.changed();
+        GroupDefinition reader = definition.changed();
         if (reader.filter().matches(original.topic())) {
             append(letter, id, later.isEmpty() ? stream : later.getLast(), reader.id(), then);
         } else {

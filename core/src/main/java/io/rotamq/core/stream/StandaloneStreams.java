@@ -21,12 +21,12 @@ import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.purge.PurgeReply;
 import io.rotamq.core.stream.purge.PurgeRequest;
 import io.rotamq.core.stream.seek.SeekRequest;
@@ -80,7 +80,7 @@ final class StandaloneStreams implements StreamBackend {
             running.put(definition.id(), stream);
             streams.imports().prepare(definition, stream.capture(), BacklogImport.Nodes.NONE);
             definition
-                    .subscriptions()
+                    .groups()
                     .forEach(each -> steps.add(done -> subscribe(stream, each, false, null, done)));
         }
         install(new Catalog(live));
@@ -144,7 +144,7 @@ final class StandaloneStreams implements StreamBackend {
         for (StreamDefinition next : changed) {
             new CatalogRecord(next, false).put(batch);
             Cutover cutover = cutovers.get(next.id());
-            for (SubscriptionDefinition each : before.missing(next)) {
+            for (GroupDefinition each : before.missing(next)) {
                 steps.add(
                         done ->
                                 subscribe(
@@ -189,7 +189,7 @@ final class StandaloneStreams implements StreamBackend {
                 stream = create(next);
                 created.put(next.id(), stream);
             }
-            for (SubscriptionDefinition added : before.missing(next)) {
+            for (GroupDefinition added : before.missing(next)) {
                 checkRange(stream.owned().partitions(), added.start());
             }
         }
@@ -198,7 +198,7 @@ final class StandaloneStreams implements StreamBackend {
 
     private void subscribe(
             Running stream,
-            SubscriptionDefinition added,
+            GroupDefinition added,
             boolean isNew,
             @Nullable Cutover cutover,
             Callback<List<Long>> then) {
@@ -213,10 +213,7 @@ final class StandaloneStreams implements StreamBackend {
     }
 
     private void unsubscribe(
-            Running stream,
-            SubscriptionDefinition removed,
-            Catalog after,
-            Callback<List<Long>> then) {
+            Running stream, GroupDefinition removed, Catalog after, Callback<List<Long>> then) {
         streams.imports().remove(removed);
         if (!RunningChanges.continues(after, removed.group())) {
             host.routes().sources().unbind(removed.group().toString());
@@ -227,7 +224,7 @@ final class StandaloneStreams implements StreamBackend {
     @Override
     public void seek(
             StreamDefinition stream,
-            SubscriptionDefinition subscription,
+            GroupDefinition group,
             List<Integer> partitions,
             SeekRequest request,
             Callback<SeekResult> then)
@@ -235,7 +232,7 @@ final class StandaloneStreams implements StreamBackend {
         OwnedPartitions owned = stream(stream).owned();
         List<Partition> chosen = owned.partitions(partitions);
         checkRange(chosen, request.position());
-        owned.seek(subscription, chosen, request, then);
+        owned.seek(group, chosen, request, then);
     }
 
     @Override

@@ -12,11 +12,11 @@ import io.rotamq.core.stream.log.AppendListener;
 import io.rotamq.core.stream.log.Fingerprint;
 import io.rotamq.core.stream.log.PartitionWriter;
 import io.rotamq.core.stream.log.PublishAttempt;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.Placement;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -55,7 +55,7 @@ public final class Stream implements TargetStream {
     /** The groups of a view that get its messages from the stream alone. */
     private final Set<String> bypassed;
 
-    /** The subscription that skips the records of a view, because it is changing; else 0. */
+    /** The group that skips the records of a view, because it is changing; else 0. */
     private final long leaving;
 
     private volatile @Nullable Stream view;
@@ -135,8 +135,8 @@ public final class Stream implements TargetStream {
      * A view for the index of topics. So the same read tells a publish of a group's new stream, and
      * that the group skips it in this one.
      */
-    Stream skippedBy(SubscriptionDefinition subscription) {
-        return new Stream(this, partitions, Set.of(), subscription.id());
+    Stream skippedBy(GroupDefinition group) {
+        return new Stream(this, partitions, Set.of(), group.id());
     }
 
     /** As {@link PartitionWriter#barrier}, for all partitions; null during a cutover. */
@@ -206,14 +206,14 @@ public final class Stream implements TargetStream {
         append(message, message.publish(), -skipping(live), attempt, from, listener);
     }
 
-    /** The subscription that gets a message with these routes in another way; 0 if none does. */
+    /** The group that gets a message with these routes in another way; 0 if none does. */
     private long skipping(Routes.Match live) {
         long skipping = leaving;
         for (Group group : live.groups()) {
             BacklogSink sink = group.sink();
-            // An import begins before the definition has its subscription, so ask the sink.
+            // An import begins before the definition has its group, so ask the sink.
             if (sink != null && sink.stream() == id()) {
-                skipping = sink.subscription();
+                skipping = sink.groupId();
             }
         }
         return skipping;
@@ -223,18 +223,18 @@ public final class Stream implements TargetStream {
     public List<SubscriptionFilter> groupsReading(TopicName topic, Routes.Match live) {
         StreamDefinition now = (base == null ? this : base).definition;
         long skipping = skipping(live);
-        List<SubscriptionDefinition> readers = new ArrayList<>(now.subscriptions());
+        List<GroupDefinition> readers = new ArrayList<>(now.groups());
         readers.removeIf(
                 each ->
                         each.id() == skipping
                                 || (each.change() != null && each.change().isSealed()));
-        SubscriptionDefinition coming = streams.catalog().reservedStreams().get(now.name());
+        GroupDefinition coming = streams.catalog().reservedStreams().get(now.name());
         if (coming != null) {
             readers.add(coming.changed());
         }
         return readers.stream()
                 .filter(each -> each.filter().matches(topic))
-                .map(SubscriptionDefinition::group)
+                .map(GroupDefinition::group)
                 .distinct()
                 .toList();
     }
@@ -245,7 +245,7 @@ public final class Stream implements TargetStream {
 
     @Override
     public void appendFor(
-            long subscription, Message message, long now, int from, AppendListener listener) {
+            long groupId, Message message, long now, int from, AppendListener listener) {
         Publish original = message.publish();
         Publish publish =
                 new Publish(
@@ -257,7 +257,7 @@ public final class Stream implements TargetStream {
                         0,
                         message.remainingExpiry(now),
                         original.properties());
-        append(message, publish, subscription, null, from, listener);
+        append(message, publish, groupId, null, from, listener);
     }
 
     private void append(
@@ -269,7 +269,7 @@ public final class Stream implements TargetStream {
             @Nullable AppendListener listener) {
         String key = keys.keyOf(message);
         byte[] record = StreamRecord.encode(publish, message.publisher().clientId(), key, target);
-        // A copy for one subscription passes the gate anyway, and is no new dead letter.
+        // A copy for one group passes the gate anyway, and is no new dead letter.
         if (target <= 0 && message.publisher().isExempt()) {
             StreamRecord.exempt(record);
         }
@@ -287,8 +287,7 @@ public final class Stream implements TargetStream {
         boolean joining = !bypassed.isEmpty() && !bypassed.stream().allMatch(this::isDeclared);
         long newest = 0;
         List<Long> readers = new ArrayList<>();
-        for (SubscriptionDefinition group :
-                (base == null ? this : base).definition.subscriptions()) {
+        for (GroupDefinition group : (base == null ? this : base).definition.groups()) {
             if (!(group.start() instanceof Position.Earliest)) {
                 newest = Math.max(newest, group.id());
             }
@@ -306,7 +305,7 @@ public final class Stream implements TargetStream {
     /** A cutover begins just before the catalog has its group. */
     private boolean isDeclared(String group) {
         return streams.catalog().streams().stream()
-                .flatMap(each -> each.subscriptions().stream())
+                .flatMap(each -> each.groups().stream())
                 .anyMatch(each -> each.group().toString().equals(group));
     }
 

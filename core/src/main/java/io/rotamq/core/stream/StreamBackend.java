@@ -11,13 +11,13 @@ import io.rotamq.core.stream.jobs.JobReply;
 import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.SlotStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.purge.PurgeReply;
 import io.rotamq.core.stream.purge.PurgeRequest;
 import io.rotamq.core.stream.seek.SeekRequest;
@@ -40,7 +40,7 @@ public interface StreamBackend {
 
     void seek(
             StreamDefinition stream,
-            SubscriptionDefinition subscription,
+            GroupDefinition group,
             List<Integer> partitions,
             SeekRequest request,
             Callback<SeekResult> then)
@@ -84,8 +84,8 @@ public interface StreamBackend {
         status(stream, then);
     }
 
-    /** The client identifiers of a subscription's workers on other nodes; any thread. */
-    default List<String> remoteWorkers(SubscriptionDefinition subscription) {
+    /** The client identifiers of a group's workers on other nodes; any thread. */
+    default List<String> remoteWorkers(GroupDefinition group) {
         return List.of();
     }
 

@@ -4,7 +4,7 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.stream.deadletter.DeadLetterQueues;
-import io.rotamq.core.stream.dispatch.DurableSubscription;
+import io.rotamq.core.stream.dispatch.DurableGroup;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.log.RetentionEnforcer;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * Applies a stream's retention to this node's partitions, as far as its subscriptions and its dead
- * letters allow. Owned by the stream's shard.
+ * Applies a stream's retention to this node's partitions, as far as its groups and its dead letters
+ * allow. Owned by the stream's shard.
  */
 final class StreamRetention implements RetentionEnforcer.Readers {
     private static final long PASS_MILLIS = 1_000;
@@ -30,26 +30,26 @@ final class StreamRetention implements RetentionEnforcer.Readers {
     private final EventLoop loop;
     private final Supplier<StreamDefinition> definition;
     private final Supplier<List<Partition>> partitions;
-    private final Collection<DurableSubscription> subscriptions;
+    private final Collection<DurableGroup> groups;
     private final DeadLetterQueues deadLetters;
     private final Consumer<StreamException> failed;
     private long nextPass;
     private boolean stopped;
 
     /**
-     * @param subscriptions a view of those that are running
+     * @param groups a view of those that are running
      */
     StreamRetention(
             EventLoop loop,
             Supplier<StreamDefinition> definition,
             Supplier<List<Partition>> partitions,
-            Collection<DurableSubscription> subscriptions,
+            Collection<DurableGroup> groups,
             DeadLetterQueues deadLetters,
             Consumer<StreamException> failed) {
         this.loop = loop;
         this.definition = definition;
         this.partitions = partitions;
-        this.subscriptions = subscriptions;
+        this.groups = groups;
         this.deadLetters = deadLetters;
         this.failed = failed;
     }
@@ -91,7 +91,7 @@ final class StreamRetention implements RetentionEnforcer.Readers {
         stopped = true;
     }
 
-    /** A stream without subscriptions keeps everything for the first one. */
+    /** A stream without groups keeps everything for the first one. */
     @Override
     public long acknowledged(Partition partition) {
         return keepsUndecided()
@@ -103,11 +103,11 @@ final class StreamRetention implements RetentionEnforcer.Readers {
 
     @Override
     public void trimmed(Partition partition) {
-        subscriptions.forEach(each -> each.trimmed(partition));
+        groups.forEach(each -> each.trimmed(partition));
     }
 
-    private long lowest(ToLongFunction<DurableSubscription> offset, long none) {
-        return subscriptions.stream().mapToLong(offset).min().orElse(none);
+    private long lowest(ToLongFunction<DurableGroup> offset, long none) {
+        return groups.stream().mapToLong(offset).min().orElse(none);
     }
 
     @Override

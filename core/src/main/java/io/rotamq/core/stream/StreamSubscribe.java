@@ -8,10 +8,10 @@ import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.stream.binding.GroupBinding;
 import io.rotamq.core.stream.change.RunningChanges;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.progress.DatabaseClaim;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UserProperty;
@@ -23,9 +23,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of one SUBSCRIBE packet that concerns durable subscriptions: admits workers, and
- * declares subscriptions from the user properties {@code subscription-type} and {@code start}. Used
- * on the client's shard, after authorization.
+ * The part of one SUBSCRIBE packet that concerns durable groups: admits workers, and declares
+ * groups from the user properties {@code subscription-type} and {@code start}. Used on the client's
+ * shard, after authorization.
  *
  * <p>A plain group settles explicitly only by CONNECT, since released workers rely on its refusal
  * of {@code settle=explicit} here.
@@ -131,8 +131,8 @@ public final class StreamSubscribe {
     private String advice(SubscriptionFilter group) {
         List<String> durable =
                 streams.catalog().streams().stream()
-                        .flatMap(stream -> stream.subscriptions().stream())
-                        .map(SubscriptionDefinition::group)
+                        .flatMap(stream -> stream.groups().stream())
+                        .map(GroupDefinition::group)
                         .filter(
                                 each ->
                                         each.filter().equals(group.filter())
@@ -165,14 +165,13 @@ public final class StreamSubscribe {
     }
 
     private Admission admitWorker(SubscriptionFilter group, int qos) {
-        Optional<SubscriptionDefinition> changed = streams.catalog().reserving(group);
+        Optional<GroupDefinition> changed = streams.catalog().reserving(group);
         if (changed.isPresent()) {
             return admitToChanged(group, changed.get(), qos);
         }
-        SubscriptionType asked = askedType();
+        GroupType asked = askedType();
         Optional<StreamDefinition> stream = declarations.likeliestStream(group);
-        SubscriptionDefinition existing =
-                stream.flatMap(each -> each.subscription(group)).orElse(null);
+        GroupDefinition existing = stream.flatMap(each -> each.group(group)).orElse(null);
         if (existing == null && !declares(stream.orElse(null))) {
             if (asked != null && stream.isPresent() && !isExplicit()) {
                 reportPlain(group, stream.get());
@@ -184,16 +183,16 @@ public final class StreamSubscribe {
                 declarations.checkKey(stream.get());
             }
             if (existing == null) {
-                SubscriptionType type =
+                GroupType type =
                         asked != null
                                 ? asked
                                 : stream.map(StreamDefinition::defaultType)
-                                        .orElse(SubscriptionType.SHARED);
+                                        .orElse(GroupType.SHARED);
                 checkQos(qos);
                 declarations.declare(group, type, property("start"));
                 if (streams.catalog().serving(group).isEmpty()) {
                     // A cluster adopts it with the commit.
-                    return new Admission.Durable(type == SubscriptionType.EXCLUSIVE);
+                    return new Admission.Durable(type == GroupType.EXCLUSIVE);
                 }
                 // Again, since another client may have declared it first.
                 return admitWorker(group, qos);
@@ -207,7 +206,7 @@ public final class StreamSubscribe {
             }
             checkQos(qos);
             checkVersion(existing);
-            boolean exclusive = existing.type() == SubscriptionType.EXCLUSIVE;
+            boolean exclusive = existing.type() == GroupType.EXCLUSIVE;
             return exclusive && hasOtherWorker(existing)
                     ? new Admission.Refused(
                             ReasonCode.QUOTA_EXCEEDED, "the group is exclusive and has its worker")
@@ -218,15 +217,14 @@ public final class StreamSubscribe {
     }
 
     /** With a coming filter a worker waits; with a former one it would run the jobs again. */
-    private Admission admitToChanged(
-            SubscriptionFilter name, SubscriptionDefinition group, int qos) {
+    private Admission admitToChanged(SubscriptionFilter name, GroupDefinition group, int qos) {
         if (name.equals(found)) {
             // The code of a passing failure, after which a runner connects again.
             return new Admission.Refused(
                     ReasonCode.UNSPECIFIED_ERROR,
                     "the group's filter has just changed; look it up again");
         }
-        SubscriptionDefinition next = group;
+        GroupDefinition next = group;
         while (next.change() != null && !name.equals(next.group())) {
             next = next.afterFirstChange();
         }
@@ -237,7 +235,7 @@ public final class StreamSubscribe {
         try {
             checkQos(qos);
             checkVersion(next);
-            return new Admission.Durable(next.type() == SubscriptionType.EXCLUSIVE);
+            return new Admission.Durable(next.type() == GroupType.EXCLUSIVE);
         } catch (StreamException e) {
             return new Admission.Refused(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, e.getMessage());
         }
@@ -260,8 +258,8 @@ public final class StreamSubscribe {
         return !properties.isEmpty() && declares(declarations.likeliestStream(group).orElse(null));
     }
 
-    private void checkVersion(SubscriptionDefinition subscription) throws StreamException {
-        if (!mqtt5 && subscription.get(GroupOption.SETTLE) == Settle.EXPLICIT) {
+    private void checkVersion(GroupDefinition group) throws StreamException {
+        if (!mqtt5 && group.get(GroupOption.SETTLE) == Settle.EXPLICIT) {
             throw StreamException.invalid("the group has settle: explicit, which needs MQTT 5");
         }
     }
@@ -272,9 +270,9 @@ public final class StreamSubscribe {
         }
     }
 
-    private @Nullable SubscriptionType askedType() {
+    private @Nullable GroupType askedType() {
         return request instanceof ChoiceRequest.Asked asked
-                ? SubscriptionType.valueOf(asked.type().name())
+                ? GroupType.valueOf(asked.type().name())
                 : null;
     }
 
@@ -304,10 +302,10 @@ public final class StreamSubscribe {
         return null;
     }
 
-    private boolean hasOtherWorker(SubscriptionDefinition subscription) {
-        return streams.backend().remoteWorkers(subscription).stream()
+    private boolean hasOtherWorker(GroupDefinition group) {
+        return streams.backend().remoteWorkers(group).stream()
                         .anyMatch(other -> !other.equals(clientId))
-                || GroupBinding.connectedWorkers(streams.host(), subscription.group()).stream()
+                || GroupBinding.connectedWorkers(streams.host(), group.group()).stream()
                         .anyMatch(worker -> !worker.recipient().clientId().equals(clientId));
     }
 }

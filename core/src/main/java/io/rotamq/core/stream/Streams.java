@@ -19,14 +19,14 @@ import io.rotamq.core.stream.log.RecordCache;
 import io.rotamq.core.stream.memory.DispatchBudget;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.SlotStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.parking.ParkingPolicy;
 import io.rotamq.core.stream.purge.PurgeReply;
 import io.rotamq.core.stream.purge.PurgeRequest;
@@ -180,7 +180,7 @@ public final class Streams {
     }
 
     /**
-     * Creates, updates and deletes streams and subscriptions, all or none. The callback follows the
+     * Creates, updates and deletes streams and groups, all or none. The callback follows the
      * commit.
      */
     public synchronized void change(Change change, Callback<Catalog> then) throws StreamException {
@@ -205,7 +205,7 @@ public final class Streams {
         backend().change(step::apply, then);
     }
 
-    /** Moves a subscription in one partition, or in all; the result is its position in each. */
+    /** Moves a group in one partition, or in all; the result is its position in each. */
     public synchronized void seek(
             String name,
             SubscriptionFilter group,
@@ -214,7 +214,7 @@ public final class Streams {
             Callback<List<Long>> then)
             throws StreamException {
         StreamDefinition stream = catalog.get(name);
-        long id = subscription(name, group).id();
+        long id = group(name, group).id();
         Callback<StreamStatus> positions = then.after(status -> then.done(positions(status, id)));
         move(
                 name,
@@ -232,11 +232,11 @@ public final class Streams {
         }
     }
 
-    private static List<Long> positions(StreamStatus status, long subscription) {
-        return status.subscriptions().stream()
-                .filter(each -> each.definition().id() == subscription)
+    private static List<Long> positions(StreamStatus status, long groupId) {
+        return status.groups().stream()
+                .filter(each -> each.definition().id() == groupId)
                 .flatMap(each -> each.partitions().stream())
-                .map(SubscriptionStatus.Progress::position)
+                .map(GroupStatus.Progress::position)
                 .toList();
     }
 
@@ -250,13 +250,13 @@ public final class Streams {
             throws StreamException {
         StreamDefinition stream = catalog.get(name);
         if (request.replay()) {
-            ChangePlan.checkReplay(subscription(name, group));
+            ChangePlan.checkReplay(group(name, group));
         }
         Position position = Position.forCursor(request.position(), wallMillis());
         backend()
                 .seek(
                         stream,
-                        subscription(name, group),
+                        group(name, group),
                         stream.select(partition),
                         new SeekRequest(position, request.replay(), request.dryRun()),
                         then);
@@ -307,7 +307,7 @@ public final class Streams {
         backend().gaps(stream, stream.select(partition).getFirst(), request, then);
     }
 
-    /** Lists, retries or skips a subscription's jobs in one partition, at its leader. */
+    /** Lists, retries or skips a group's jobs in one partition, at its leader. */
     public synchronized void jobs(
             String name, int partition, JobRequest request, Callback<JobReply> then)
             throws StreamException {
@@ -328,10 +328,7 @@ public final class Streams {
         backend().status(stream, then);
     }
 
-    /**
-     * What each subscription would do with a new record; nothing unless this node leads its
-     * partition.
-     */
+    /** What each group would do with a new record; nothing unless this node leads its partition. */
     public synchronized void preview(
             StreamDefinition stream, String key, Consumer<List<DispatchPreview>> then) {
         if (catalog.streams().contains(stream)) {
@@ -437,10 +434,9 @@ public final class Streams {
                 .forEach(added -> host.becameDurable(added.group()));
     }
 
-    private SubscriptionDefinition subscription(String name, SubscriptionFilter group)
-            throws StreamException {
+    private GroupDefinition group(String name, SubscriptionFilter group) throws StreamException {
         return catalog.get(name)
-                .subscription(String.valueOf(group.shareName()), group.filter().toString());
+                .group(String.valueOf(group.shareName()), group.filter().toString());
     }
 
     private long wallMillis() {

@@ -168,7 +168,7 @@ public final class Trace {
         return positions.size();
     }
 
-    /** A durable subscription knows only the offset of a record in flight. */
+    /** A durable group knows only the offset of a record in flight. */
     synchronized void addKnownTopic(EventBuilder event) {
         TopicName topic = recordTopics.get(event.text(Field.MESSAGE));
         if (topic != null) {

@@ -11,8 +11,8 @@ import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.UserProperties;
 import java.util.HashSet;
 import java.util.List;
@@ -36,7 +36,7 @@ class AckTimeoutTest {
     static Stream<Arguments> groups() {
         return Stream.concat(
                 Stream.of(StrategyName.values()).map(each -> arguments("plain", each)),
-                Stream.of(SubscriptionType.values()).map(each -> arguments("durable", each)));
+                Stream.of(GroupType.values()).map(each -> arguments("durable", each)));
     }
 
     @ParameterizedTest(name = "{0} {1}")
@@ -74,7 +74,7 @@ class AckTimeoutTest {
     static Stream<Enum<?>> groupsThatAwaitALateAnswer() {
         return Stream.concat(
                 Stream.of(StrategyName.values()).filter(each -> each != StrategyName.KEY_SHARED),
-                Stream.of(SubscriptionType.SHARED));
+                Stream.of(GroupType.SHARED));
     }
 
     @ParameterizedTest
@@ -105,8 +105,8 @@ class AckTimeoutTest {
                 StrategyName.LOCAL,
                 StrategyName.LEAST_INFLIGHT,
                 StrategyName.KEY_SHARED,
-                SubscriptionType.SHARED,
-                SubscriptionType.KEY_SHARED);
+                GroupType.SHARED,
+                GroupType.KEY_SHARED);
     }
 
     @ParameterizedTest(name = "{index} {0}")
@@ -168,7 +168,7 @@ class AckTimeoutTest {
                             .with(GroupOption.KEY, RoutingKey.BY_TOPIC);
             world.node.regroup((_, _) -> GroupSettings.of("test", plain, Set.of()));
         } else {
-            world.declare((SubscriptionType) type, 1, options);
+            world.declare((GroupType) type, 1, options);
         }
     }
 

@@ -12,7 +12,7 @@ import io.rotamq.core.port.MemoryLog;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.memory.DispatchBudget;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.parking.ParkingPolicy;
 import java.util.ArrayList;
 import java.util.List;
@@ -288,7 +288,7 @@ class AnyFreeWorkerTest {
 
     @Test
     void aSwitchOfTheAffinityDeliversNoRunningJobAgain() {
-        world.declare(SubscriptionType.KEY_SHARED, 1, PATIENT);
+        world.declare(GroupType.KEY_SHARED, 1, PATIENT);
         connect(4, 1);
         world.publish(1, StreamWorld.keys(20));
         world.publish(5, "a", "b");
@@ -307,9 +307,7 @@ class AnyFreeWorkerTest {
 
     private void declare(GroupOptions options) {
         world.declare(
-                SubscriptionType.KEY_SHARED,
-                1,
-                options.with(GroupOption.AFFINITY, KeyAffinity.NONE));
+                GroupType.KEY_SHARED, 1, options.with(GroupOption.AFFINITY, KeyAffinity.NONE));
     }
 
     /** Returns the last of them. */

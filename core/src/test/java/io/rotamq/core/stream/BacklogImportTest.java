@@ -10,13 +10,13 @@ import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.GateOptions;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -67,13 +67,13 @@ class BacklogImportTest {
     }
 
     /** Leaves all steps of the change to the caller. */
-    private void requestConversion(SubscriptionDefinition... others) {
-        SubscriptionDefinition billing =
-                new SubscriptionDefinition(
+    private void requestConversion(GroupDefinition... others) {
+        GroupDefinition billing =
+                new GroupDefinition(
                         0,
                         "billing",
                         StreamWorld.filter("orders/#"),
-                        SubscriptionType.KEY_SHARED,
+                        GroupType.KEY_SHARED,
                         Position.LATEST,
                         GroupOptions.DEFAULTS,
                         false);
@@ -98,12 +98,11 @@ class BacklogImportTest {
                         streams ->
                                 streams.catalog()
                                         .serving(StreamWorld.group())
-                                        .flatMap(stream -> stream.subscription(StreamWorld.group()))
+                                        .flatMap(stream -> stream.group(StreamWorld.group()))
                                         .filter(
                                                 each ->
                                                         each.backlog()
-                                                                == SubscriptionDefinition.Backlog
-                                                                        .IMPORTED)
+                                                                == GroupDefinition.Backlog.IMPORTED)
                                         .filter(each -> streams.imports().progress(each).isDone())
                                         .isPresent());
     }
@@ -142,11 +141,10 @@ class BacklogImportTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void anotherSubscriptionOfTheStreamGetsEachMessageOnce(boolean cluster) {
+    void anotherGroupOfTheStreamGetsEachMessageOnce(boolean cluster) {
         start(cluster ? new StreamCluster() : new StreamWorld(), StrategyName.KEY_SHARED);
-        SubscriptionDefinition audit =
-                StreamWorld.subscription(
-                        "audit", SubscriptionType.KEY_SHARED, GroupOptions.DEFAULTS);
+        GroupDefinition audit =
+                StreamWorld.group("audit", GroupType.KEY_SHARED, GroupOptions.DEFAULTS);
         world.declare(StreamWorld.stream(2, Retention.FOREVER, audit));
         world.publish(10, KEYS);
 
@@ -225,10 +223,8 @@ class BacklogImportTest {
                         Retention.FOREVER,
                         false,
                         List.of(
-                                StreamWorld.subscription(
-                                        "audit",
-                                        SubscriptionType.KEY_SHARED,
-                                        GroupOptions.DEFAULTS)),
+                                StreamWorld.group(
+                                        "audit", GroupType.KEY_SHARED, GroupOptions.DEFAULTS)),
                         GateOptions.NONE,
                         SlotMap.NONE);
 

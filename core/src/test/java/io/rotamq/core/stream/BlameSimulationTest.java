@@ -10,7 +10,7 @@ import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -67,7 +67,7 @@ class BlameSimulationTest {
                             .with(GroupOption.MAX_RETRY_DELAY, 200L);
             nodes().forEach(node -> node.deadLetterStore().enable(1 << 20));
             if (durable) {
-                SubscriptionType kind = SubscriptionType.valueOf(type);
+                GroupType kind = GroupType.valueOf(type);
                 world.declare(
                         kind, 1 + random.nextInt(3), StreamWorld.withAffinity(options, kind, seed));
             } else {

@@ -6,11 +6,11 @@ import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.change.NewDefinition;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GateOptions;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.List;
 
 /** The group {@code billing}, in whatever stream and with whatever filter it has by now. */
@@ -27,9 +27,7 @@ final class ChangingGroup {
                         new RoutingKey.TopicLevel(2),
                         new Retention(0, 0, 0, true),
                         false,
-                        List.of(
-                                StreamWorld.subscription(
-                                        "billing", SubscriptionType.KEY_SHARED, options)),
+                        List.of(StreamWorld.group("billing", GroupType.KEY_SHARED, options)),
                         GateOptions.NONE,
                         SlotMap.NONE)
                 .with(new SlotMap(Math.min(partitions, 3), List.of()));
@@ -39,7 +37,7 @@ final class ChangingGroup {
     static void change(StreamWorld world, String filter, RoutingKey key, int partitions) {
         NewDefinition wanted =
                 new NewDefinition(
-                        StreamWorld.filter(filter), key, partitions, SubscriptionType.KEY_SHARED);
+                        StreamWorld.filter(filter), key, partitions, GroupType.KEY_SHARED);
         world.<Catalog>call(
                 then ->
                         world.node
@@ -66,9 +64,9 @@ final class ChangingGroup {
         return node.streams().catalog().serving(group(node).group()).orElseThrow();
     }
 
-    static SubscriptionDefinition group(Node node) {
+    static GroupDefinition group(Node node) {
         return node.streams().catalog().streams().stream()
-                .flatMap(each -> each.subscriptions().stream())
+                .flatMap(each -> each.groups().stream())
                 .filter(each -> each.share().equals("billing"))
                 .findFirst()
                 .orElseThrow();

@@ -9,12 +9,12 @@ import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GateOptions;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,8 +61,8 @@ class ClusterCatalogTest {
 
     @Test
     void oneOfTwoDeclarationsOfAGroupInDifferentStreamsWins() throws StreamException {
-        SubscriptionDefinition group =
-                StreamWorld.subscription("billing", SubscriptionType.SHARED, GroupOptions.DEFAULTS);
+        GroupDefinition group =
+                StreamWorld.group("billing", GroupType.SHARED, GroupOptions.DEFAULTS);
         List<Object> first = declareAt("n1", stream("a", "orders/#").with(group));
         List<Object> second = declareAt("n2", stream("b", "#").with(group));
         world.pass(500);
@@ -75,7 +75,7 @@ class ClusterCatalogTest {
 
     @Test
     void streamsWorkWithoutEtcdButCannotBeChanged() {
-        world.declare(SubscriptionType.SHARED, 3);
+        world.declare(GroupType.SHARED, 3);
         StreamClient worker = world.worker("a");
         world.publish(1, "k");
         world.etcd.halt();
@@ -87,7 +87,7 @@ class ClusterCatalogTest {
 
     @Test
     void theNodesRestoreDefinitionsThatEtcdLost() {
-        world.declare(SubscriptionType.SHARED, 3);
+        world.declare(GroupType.SHARED, 3);
         world.publish(1, StreamWorld.keys(20));
         String before = world.etcd.values().get(CatalogVersion.KEY);
         world.etcd.wipe();
@@ -156,7 +156,7 @@ class ClusterCatalogTest {
         StreamClient client = world.worker("a", 10, "start", "7");
         world.pass(500);
         assertThat(client.granted()).isEqualTo(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR);
-        assertThat(world.streamStatus().subscriptions()).isEmpty();
+        assertThat(world.streamStatus().groups()).isEmpty();
     }
 
     private List<Object> declareAt(String node, StreamDefinition stream) throws StreamException {

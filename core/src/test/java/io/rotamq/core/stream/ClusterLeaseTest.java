@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rotamq.core.job.ConnectionLease;
 import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.registry.RegistryKey;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -33,7 +33,7 @@ class ClusterLeaseTest extends LeaseContract<StreamCluster> {
 
     @ParameterizedTest
     @EnumSource
-    void aJobGoesOnWhenItsLeaderDies(SubscriptionType type) {
+    void aJobGoesOnWhenItsLeaderDies(GroupType type) {
         declare(type);
         LeaseClient worker = busyAtThirdNode();
         world.kill("n1");
@@ -45,7 +45,7 @@ class ClusterLeaseTest extends LeaseContract<StreamCluster> {
 
     @ParameterizedTest
     @EnumSource
-    void aJobGoesOnAtAnotherNodeWhenItsWorkersNodeDies(SubscriptionType type) {
+    void aJobGoesOnAtAnotherNodeWhenItsWorkersNodeDies(GroupType type) {
         declare(type);
         LeaseClient worker = busyAtThirdNode();
         worker.connection = null;
@@ -59,7 +59,7 @@ class ClusterLeaseTest extends LeaseContract<StreamCluster> {
 
     @Test
     void theWorkersNodeRepeatsTheResultsThatItsLeaderHadNotSaved() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         LeaseClient worker = busyAtThirdNode();
         worker.finishAll();
         worker.finishAll();
@@ -72,7 +72,7 @@ class ClusterLeaseTest extends LeaseContract<StreamCluster> {
 
     @Test
     void aJobThatHasTimedOutAndStillRunsHoldsItsKeyThroughAMove() {
-        world.declare(SubscriptionType.KEY_SHARED, 1, options(2_000));
+        world.declare(GroupType.KEY_SHARED, 1, options(2_000));
         LeaseClient worker = busyAtThirdNode();
         LeaseClient other = worker("b", 1);
         worker.stopping.addAll(worker.running.keySet());
@@ -82,7 +82,7 @@ class ClusterLeaseTest extends LeaseContract<StreamCluster> {
         assertThat(other.seen).isEmpty();
         worker.end("k:0", "return");
         pass(2_000);
-        assertThat(world.status().count(SubscriptionCounter.TIMED_OUT)).isOne();
+        assertThat(world.status().count(GroupCounter.TIMED_OUT)).isOne();
     }
 
     private void registerPeer(int featureLevel) {
@@ -96,7 +96,7 @@ class ClusterLeaseTest extends LeaseContract<StreamCluster> {
 
     @Test
     void besideANodeWithoutLeasesTheOptionIsRefusedAndNoWorkerGetsOne() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         registerPeer(ConnectionLease.FEATURE_LEVEL - 1);
         assertThatThrownBy(() -> setLease(60_000))
                 .hasMessageContaining("lease needs a newer RotaMQ on every node; upgrade old");
@@ -108,7 +108,7 @@ class ClusterLeaseTest extends LeaseContract<StreamCluster> {
 
     @Test
     void aLeaseIsNotRenewedWithoutAQuorum() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         LeaseClient worker = busyAtThirdNode();
         world.slots.quorum(false);
         pass(4_000);
@@ -120,7 +120,7 @@ class ClusterLeaseTest extends LeaseContract<StreamCluster> {
 
     @Test
     void aWorkerWhoseNodeIsCutOffTakesItsJobToAnother() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         LeaseClient worker = busyAtThirdNode();
         world.at("n2");
         LeaseClient other = worker("b", 1);
@@ -137,7 +137,7 @@ class ClusterLeaseTest extends LeaseContract<StreamCluster> {
 
     @Test
     void aWorkerWhoseNodeWasCutOffForLongerThanItsLeaseIsTold() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         LeaseClient worker = busyAtThirdNode();
         world.at("n2");
         LeaseClient other = worker("b", 1);

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GroupStatus;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,17 +36,17 @@ class ClusterStreamSimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    void appendsOnceLosesNothingAndKeepsOrder(SubscriptionType type) {
+    void appendsOnceLosesNothingAndKeepsOrder(GroupType type) {
         play(type, false);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"SHARED", "KEY_SHARED"})
-    void doesSoWhilePartitionsMoveBetweenSlots(SubscriptionType type) {
+    void doesSoWhilePartitionsMoveBetweenSlots(GroupType type) {
         play(type, true);
     }
 
-    private static void play(SubscriptionType type, boolean moves) {
+    private static void play(GroupType type, boolean moves) {
         Integer only = Integer.getInteger("stream.seed");
         for (int seed : only == null ? IntStream.range(0, SEEDS).toArray() : new int[] {only}) {
             try {
@@ -58,7 +58,7 @@ class ClusterStreamSimulationTest {
     }
 
     private static final class Run {
-        private final SubscriptionType type;
+        private final GroupType type;
         private final Faults faults;
         private final Random random;
         private final MovingCluster world;
@@ -76,7 +76,7 @@ class ClusterStreamSimulationTest {
         private final Map<String, Integer> acknowledged = new HashMap<>();
         private int step;
 
-        Run(SubscriptionType type, int seed, boolean moves) {
+        Run(GroupType type, int seed, boolean moves) {
             this.moves = moves;
             this.type = type;
             faults = List.of(Faults.values()).get(seed % Faults.values().length);
@@ -92,7 +92,7 @@ class ClusterStreamSimulationTest {
             world.slots.shortenReads(moves);
             for (int i = 0; i < (moves ? 8_000 : 12_000); i++) {
                 act(random.nextInt(1_000));
-                if (type == SubscriptionType.KEY_SHARED && i % 3_000 == 1_000) {
+                if (type == GroupType.KEY_SHARED && i % 3_000 == 1_000) {
                     world.switchAffinity();
                 }
                 if (moves) {
@@ -144,7 +144,7 @@ class ClusterStreamSimulationTest {
                                                 .forEach(seen -> answer(each, seen, true)));
                 world.settle();
             }
-            SubscriptionStatus status = world.status();
+            GroupStatus status = world.status();
             if (status.workers().isEmpty()) {
                 join();
             }
@@ -319,7 +319,7 @@ class ClusterStreamSimulationTest {
         }
 
         private void verifyOrder(List<StreamRecord> records) {
-            boolean byKey = type == SubscriptionType.KEY_SHARED;
+            boolean byKey = type == GroupType.KEY_SHARED;
             Map<String, Integer> sequences = new HashMap<>();
             Map<String, String> previous = new HashMap<>();
             for (StreamRecord record : records) {
@@ -332,7 +332,7 @@ class ClusterStreamSimulationTest {
                 String before = previous.put(byKey ? record.key() : "", payload);
                 require(
                         before == null
-                                || type == SubscriptionType.SHARED
+                                || type == GroupType.SHARED
                                 || (byKey ? acknowledged : delivered).getOrDefault(before, step)
                                         < delivered.getOrDefault(payload, -1),
                         "overtook " + before,

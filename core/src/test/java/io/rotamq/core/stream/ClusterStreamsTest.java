@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupStatus;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -23,7 +23,7 @@ class ClusterStreamsTest {
 
     @Test
     void refusesAfterABoundedWaitWithoutAMajority() {
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         StreamClient publisher = world.connect("p", 1, 0);
         world.slots.quorum(false);
         publisher.publish("orders/k", "k:0", 1, -1);
@@ -41,7 +41,7 @@ class ClusterStreamsTest {
 
     @Test
     void aRefusalTakesItsSuccessorsAlongAndRepeatsReachNoLiveSubscriber() {
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         world.electEverywhere("n3");
         world.slots.tellDeposed();
         StreamClient client = world.at("n1").connect("p", 10, 0);
@@ -59,7 +59,7 @@ class ClusterStreamsTest {
 
     @Test
     void boundsAndCountsQos0MessagesThatAwaitALeader() {
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         StreamClient publisher = world.connect("p", 1, 0);
         world.slots.quorum(false);
         IntStream.range(0, 30)
@@ -72,7 +72,7 @@ class ClusterStreamsTest {
 
     @Test
     void aNewLeaderWaitsOnlyForTheKeysThatAreStillInFlight() {
-        world.declare(SubscriptionType.KEY_SHARED, 3);
+        world.declare(GroupType.KEY_SHARED, 3);
         StreamClient worker =
                 world.worker("a", 10)
                         .work(seen -> seen.key().equals("held") ? Answer.NONE : Answer.ACK);
@@ -88,7 +88,7 @@ class ClusterStreamsTest {
 
     @Test
     void disconnectsAWorkerThatHangsThroughAChangeOfLeader() {
-        world.declare(SubscriptionType.FAILOVER, 1);
+        world.declare(GroupType.FAILOVER, 1);
         StreamClient hung = world.worker("a", 1);
         StreamClient standby = world.worker("b");
         world.publish(2, "k");
@@ -102,7 +102,7 @@ class ClusterStreamsTest {
 
     @Test
     void keepsAWorkerThatAnswersOnlyOtherLeaders() {
-        world.declare(SubscriptionType.KEY_SHARED, 3);
+        world.declare(GroupType.KEY_SHARED, 3);
         StreamClient worker = world.worker("a");
         world.publish(1, keys(30));
         Seen first = worker.seen.getFirst();
@@ -121,12 +121,12 @@ class ClusterStreamsTest {
         world.publish(1, other);
         world.pass(6_000);
         assertThat(worker.isClosed()).isFalse();
-        assertThat(world.status().count(SubscriptionCounter.TIMED_OUT)).isOne();
+        assertThat(world.status().count(GroupCounter.TIMED_OUT)).isOne();
     }
 
     @Test
     void anOrderlyChangeOfLeaderRepeatsNothing() {
-        world.declare(SubscriptionType.SHARED, 3);
+        world.declare(GroupType.SHARED, 3);
         StreamClient worker = world.worker("a", 10);
         world.publish(2, keys(30));
         IntStream.range(0, 3).forEach(slot -> world.slots.transfer(slot, "n2"));
@@ -139,7 +139,7 @@ class ClusterStreamsTest {
 
     @Test
     void aSlowWorkerServesAllLeadersInTurn() {
-        world.declare(SubscriptionType.SHARED, 3);
+        world.declare(GroupType.SHARED, 3);
         world.publish(5, keys(30));
         StreamClient slow =
                 world.worker("a", 1)
@@ -152,12 +152,12 @@ class ClusterStreamsTest {
                                                 Seen::partition, Collectors.counting()))
                                 .values())
                 .containsExactly(3L, 3L, 3L);
-        assertThat(world.status().count(SubscriptionCounter.TIMED_OUT)).isZero();
+        assertThat(world.status().count(GroupCounter.TIMED_OUT)).isZero();
     }
 
     @Test
     void failoverKeepsItsAssignmentWhenLeadersChange() {
-        world.declare(SubscriptionType.FAILOVER, 8);
+        world.declare(GroupType.FAILOVER, 8);
         List.of("a", "b", "c", "d").stream().map(world::worker).toList().get(1).kill();
         List<String> before = activeWorkers();
         world.kill("n2");
@@ -170,13 +170,13 @@ class ClusterStreamsTest {
 
     private List<String> activeWorkers() {
         return world.status().partitions().stream()
-                .map(SubscriptionStatus.Progress::activeWorker)
+                .map(GroupStatus.Progress::activeWorker)
                 .toList();
     }
 
     @Test
     void aCrashOfAllNodesRepeatsOnlyUnacknowledgedMessages() {
-        world.declare(SubscriptionType.SHARED, 3);
+        world.declare(GroupType.SHARED, 3);
         world.worker("a", 100).work(seen -> seen.sequence() % 3 == 0 ? Answer.NONE : Answer.ACK);
         world.publish(9, keys(20));
         world.pass(1_000);
@@ -189,7 +189,7 @@ class ClusterStreamsTest {
         world.at("n1").connect("a", 5, 3_600).subscribe(StreamWorld.GROUP, 1);
         world.clients.getLast().kill();
         world.publish(3, "k");
-        world.declare(SubscriptionType.KEY_SHARED, 3);
+        world.declare(GroupType.KEY_SHARED, 3);
         world.publish(1, "k");
         world.pass(200);
         StreamClient worker = world.at("n3").worker("b", 10);
@@ -210,7 +210,7 @@ class ClusterStreamsTest {
 
     @Test
     void statusNamesALostNodeAndSeekMovesNothing() {
-        world.declare(SubscriptionType.SHARED, 3);
+        world.declare(GroupType.SHARED, 3);
         world.worker("a");
         world.publish(1, keys(30));
         world.kill("n3");

@@ -3,7 +3,7 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.strategy.KeyFilter;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.mqtt.Suback;
 import java.util.List;
 import java.util.Objects;
@@ -47,7 +47,7 @@ class DatabaseClaimTest {
     @ValueSource(booleans = {false, true})
     void theFirstDatabaseKeepsTheGroupThroughACrashUntilItIsReplaced(boolean cluster) {
         world = cluster ? new StreamCluster() : world;
-        world.declare(SubscriptionType.KEY_SHARED, 2);
+        world.declare(GroupType.KEY_SHARED, 2);
         assertThat(join("1 a.db")).isEmpty();
         assertThat(join("1 a.db")).isEmpty();
         assertThat(join("2 b.db")).contains(REFUSAL, "a.db", "--replace-database 1");
@@ -64,7 +64,7 @@ class DatabaseClaimTest {
 
     @Test
     void keyFiltersThatDoNotOverlapDivideTheKeys() {
-        world.declare(SubscriptionType.KEY_SHARED, 1);
+        world.declare(GroupType.KEY_SHARED, 1);
         assertThat(join("1 a.db", "key-filter", "eu-*")).isEmpty();
         assertThat(join("1 a.db", "key-filter", "uk-*")).isEmpty();
         assertThat(join("2 b.db", "key-filter", "us-*")).isEmpty();
@@ -80,14 +80,14 @@ class DatabaseClaimTest {
 
     @Test
     void keyFiltersDivideNothingInAGroupThatIgnoresThem() {
-        world.declare(SubscriptionType.FAILOVER, 1);
+        world.declare(GroupType.FAILOVER, 1);
         assertThat(join("1", "key-filter", "eu-*")).isEmpty();
         assertThat(join("2", "key-filter", "us-*")).contains(REFUSAL);
     }
 
     @Test
     void oneDatabaseMayHaveAnyNumberOfKeyFilters() {
-        world.declare(SubscriptionType.KEY_SHARED, 1);
+        world.declare(GroupType.KEY_SHARED, 1);
         for (int i = 0; i < 20; i++) {
             assertThat(join("1", "key-filter", i + "x".repeat(1_000))).isEmpty();
         }

@@ -12,9 +12,9 @@ import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest.Action;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -172,7 +172,7 @@ class DeadLetterQueueTest {
     @ValueSource(booleans = {false, true})
     void lettersFollowTheirGroupWhenItBecomesDurable(boolean cluster) {
         StreamClient worker = giveUp(cluster, 3);
-        world.declare(SubscriptionType.KEY_SHARED, 3);
+        world.declare(GroupType.KEY_SHARED, 3);
 
         ask(Action.REDRIVE);
 
@@ -186,7 +186,7 @@ class DeadLetterQueueTest {
     @Test
     void whatAnEarlierReleaseHasRedrivenAwaitsNoDecision() {
         giveUp(false, 3);
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         String cursor = Redrive.cursorName(world.status().definition());
         world.<Long>call(
                 then ->

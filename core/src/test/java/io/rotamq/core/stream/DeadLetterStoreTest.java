@@ -13,10 +13,10 @@ import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.GateOptions;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.TopicName;
@@ -32,10 +32,7 @@ class DeadLetterStoreTest {
 
     private StreamClient worker(long maxBytes) {
         world.node.deadLetterStore().enable(maxBytes);
-        world.declare(
-                SubscriptionType.SHARED,
-                1,
-                GroupOptions.DEFAULTS.with(GroupOption.MAX_ATTEMPTS, 3));
+        world.declare(GroupType.SHARED, 1, GroupOptions.DEFAULTS.with(GroupOption.MAX_ATTEMPTS, 3));
         StreamClient worker = world.connect("w", 10, 0);
         worker.explicit = true;
         worker.subscribe(StreamWorld.GROUP, 1);

@@ -10,8 +10,8 @@ import io.rotamq.core.stream.log.RowTable;
 import io.rotamq.core.stream.model.GateFigure;
 import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.GateOptions.OnGap;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Retention;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.Publish;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -212,10 +212,8 @@ class DeduplicateTest {
                 StreamWorld.stream(
                                 1,
                                 Retention.FOREVER,
-                                StreamWorld.subscription(
-                                        "billing",
-                                        SubscriptionType.SHARED,
-                                        StreamWorld.policy(0, 1)))
+                                StreamWorld.group(
+                                        "billing", GroupType.SHARED, StreamWorld.policy(0, 1)))
                         .with(both));
         world.change(catalog -> catalog.with(catalog.get("orders-dead").with(both)));
         StreamClient worker = world.worker("worker", 1).work(_ -> StreamClient.Answer.REJECT);

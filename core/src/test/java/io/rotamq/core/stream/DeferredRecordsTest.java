@@ -7,7 +7,7 @@ import io.rotamq.core.port.KeyAffinity;
 import io.rotamq.core.port.MemoryLog;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupType;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Backlogs that are larger than the read-ahead of a {@code key_shared} subscription. */
+/** Backlogs that are larger than the read-ahead of a {@code key_shared} group. */
 class DeferredRecordsTest {
     private static final int SEEDS =
             Integer.getInteger("stream.seeds", Boolean.getBoolean("rotamq.full") ? 12 : 1);
@@ -27,7 +27,7 @@ class DeferredRecordsTest {
 
     @Test
     void aSlowWorkerDelaysOnlyItsOwnKeys() {
-        world.declare(SubscriptionType.KEY_SHARED, 1, StreamWorld.policy(0, 0));
+        world.declare(GroupType.KEY_SHARED, 1, StreamWorld.policy(0, 0));
         StreamClient slow = world.worker("slow", 32);
         StreamClient fast = world.worker("fast");
 
@@ -47,7 +47,7 @@ class DeferredRecordsTest {
         int jobs = 60_000;
         world = new StreamWorld(1, 1 << 20);
         world.declare(
-                SubscriptionType.KEY_SHARED,
+                GroupType.KEY_SHARED,
                 1,
                 StreamWorld.policy(0, 0).with(GroupOption.AFFINITY, affinity));
         world.publish(
@@ -70,7 +70,7 @@ class DeferredRecordsTest {
     private void play(Random random, String name) {
         next.clear();
         world = new StreamWorld(2, random.nextBoolean() ? 1 << 20 : 64 << 20);
-        world.declare(SubscriptionType.KEY_SHARED, 1 + random.nextInt(3), StreamWorld.policy(0, 0));
+        world.declare(GroupType.KEY_SHARED, 1 + random.nextInt(3), StreamWorld.policy(0, 0));
         int hotShare = 1 + random.nextInt(9);
         int keys = 1 << (7 + random.nextInt(11));
         int total = 260_000;

@@ -21,10 +21,10 @@ import io.rotamq.core.stream.model.DelayedStream;
 import io.rotamq.core.stream.model.GateFigure;
 import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.GateOptions.OnGap;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.Publish;
 import java.time.Duration;
 import java.util.List;
@@ -140,7 +140,7 @@ class DelayedPublishTest {
 
     @Test
     void keepsThePublisherAndBeginsTheExpiryAtTheRelease() {
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         publisher.publish("$delayed/60/orders/k", "job", 1, 10);
         world.pass(62_100);
 
@@ -292,7 +292,7 @@ class DelayedPublishTest {
         for (int steps = 0; steps < 12; steps++) {
             StreamWorld crashing = new StreamWorld();
             crashing.node.streams().delayed().releasing(true);
-            crashing.declare(SubscriptionType.SHARED, 1);
+            crashing.declare(GroupType.SHARED, 1);
             crashing.connect("p", 1, 0).publish("$delayed/1/orders/k", "job", 1, -1);
             crashing.pass(1_000);
             crashing.tick(50);
@@ -313,7 +313,7 @@ class DelayedPublishTest {
 
     @Test
     void aTargetThatCannotStoreHoldsBackOnlyItsPublishersAndLosesNothing() {
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         MemoryLog orders = world.logs.values().iterator().next();
         StreamClient subscriber = subscriber("other");
         StreamClient ordinary = subscriber("orders/#");
@@ -397,8 +397,8 @@ class DelayedPublishTest {
                 StreamWorld.stream(
                         1,
                         new Retention(0, 0, 0, true),
-                        StreamWorld.subscription(
-                                "billing", SubscriptionType.KEY_SHARED, StreamWorld.policy(0, 0))));
+                        StreamWorld.group(
+                                "billing", GroupType.KEY_SHARED, StreamWorld.policy(0, 0))));
         StreamClient worker = world.worker("w");
         publish("$delayed/3600/orders/k", "later");
         publish("orders/k", "k:0", "k:1");

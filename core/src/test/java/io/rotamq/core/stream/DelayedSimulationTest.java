@@ -6,8 +6,8 @@ import io.rotamq.core.stream.delay.DelayedId;
 import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -53,7 +53,7 @@ class DelayedSimulationTest {
     @Test
     void aNewLeaderWhoseClockIsAheadReleasesNothingEarly() {
         StreamCluster world = new Cluster(new Random(1));
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         world.electEverywhere("n1");
         StreamClient subscriber = world.at("n2").connect("subscriber", 10, 0);
         subscriber.subscribe("a", 1);
@@ -88,7 +88,7 @@ class DelayedSimulationTest {
 
     private static DelayedReply cancelAfterAnElection(int seed) {
         StreamCluster world = new Cluster(new Random(seed * 0x9E3779B97F4A7C15L));
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         world.electEverywhere("n1");
         StreamClient subscriber = world.at("n1").connect("subscriber", 10, 0);
         subscriber.subscribe("a", 1);
@@ -138,7 +138,7 @@ class DelayedSimulationTest {
         Cancelling(int seed) {
             random = new Random(seed * 0x9E3779B97F4A7C15L);
             world = new Cluster(random);
-            world.declare(SubscriptionType.SHARED, 1);
+            world.declare(GroupType.SHARED, 1);
             subscriber = world.at("n2").connect("subscriber", 1_000, 3_600);
             subscriber.subscribe("a", 1);
             subscriber.work();
@@ -216,7 +216,7 @@ class DelayedSimulationTest {
         }
 
         void play() {
-            world.declare(SubscriptionType.SHARED, 1);
+            world.declare(GroupType.SHARED, 1);
             for (int i = 0; i < 12_000; i++) {
                 act(random.nextInt(1_000));
             }

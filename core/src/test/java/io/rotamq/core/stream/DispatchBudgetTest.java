@@ -8,10 +8,10 @@ import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.memory.DispatchBudget;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupStatus;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Retention;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,11 +95,9 @@ class DispatchBudgetTest {
                         IntStream.range(0, GROUPS)
                                 .mapToObj(
                                         i ->
-                                                StreamWorld.subscription(
-                                                        "g" + i,
-                                                        SubscriptionType.KEY_SHARED,
-                                                        options))
-                                .toArray(SubscriptionDefinition[]::new)));
+                                                StreamWorld.group(
+                                                        "g" + i, GroupType.KEY_SHARED, options))
+                                .toArray(GroupDefinition[]::new)));
     }
 
     private void join(int group, Function<Seen, Answer> behaviour) {
@@ -117,7 +115,7 @@ class DispatchBudgetTest {
         return Answer.ACK;
     }
 
-    private List<SubscriptionStatus> groups() {
-        return world.streamStatus().subscriptions();
+    private List<GroupStatus> groups() {
+        return world.streamStatus().groups();
     }
 }

@@ -3,7 +3,7 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.MemoryLog;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.progress.PartitionProgress;
 import java.util.List;
 import java.util.Random;
@@ -15,7 +15,7 @@ class DoneJobsTest {
     /** A backup holds what a crash at that moment would leave. */
     @ParameterizedTest
     @EnumSource(names = {"FAILOVER", "KEY_SHARED"})
-    void aCrashAfterAnyWriteLeavesTheLastFinishedJobNamed(SubscriptionType type) {
+    void aCrashAfterAnyWriteLeavesTheLastFinishedJobNamed(GroupType type) {
         boolean moreWrites = true;
         StreamClient.Seen first = null;
         for (int writes = 0; moreWrites; writes++) {
@@ -37,13 +37,13 @@ class DoneJobsTest {
     /** The seed decides how many of the pending writes survive the crash. */
     @ParameterizedTest
     @EnumSource(names = {"FAILOVER", "KEY_SHARED"})
-    void aCrashOfAClusterLeavesTheLastFinishedJobNamed(SubscriptionType type) {
+    void aCrashOfAClusterLeavesTheLastFinishedJobNamed(GroupType type) {
         for (int seed = 1; seed <= 8; seed++) {
             crashClustersUntilTheCursorIsSaved(type, seed);
         }
     }
 
-    private static void crashClustersUntilTheCursorIsSaved(SubscriptionType type, int seed) {
+    private static void crashClustersUntilTheCursorIsSaved(GroupType type, int seed) {
         boolean saved = false;
         for (int steps = 0; !saved; steps++) {
             assertThat(steps).as("steps until the cursor is saved").isLessThan(100);
@@ -65,7 +65,7 @@ class DoneJobsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"FAILOVER", "KEY_SHARED"})
-    void aRefusedSaveIsRepeatedWithItsDoneJobs(SubscriptionType type) {
+    void aRefusedSaveIsRepeatedWithItsDoneJobs(GroupType type) {
         StreamWorld world = new StreamWorld();
         world.declare(type, 1);
         world.worker("before", PartitionProgress.PROPERTY, "db");

@@ -3,7 +3,7 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.client.Refusal;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ class ExclusiveRaceTest {
     void oneIsGrantedAndNoOtherGetsAJob(int seed) {
         Random random = new Random(seed);
         StreamCluster world = new StreamCluster(random);
-        world.declare(SubscriptionType.EXCLUSIVE, 3);
+        world.declare(GroupType.EXCLUSIVE, 3);
         world.publish(2, StreamWorld.keys(5));
         List<StreamClient> rivals =
                 Stream.of("n3", "n1", "n2")
@@ -62,7 +62,7 @@ class ExclusiveRaceTest {
     @Test
     void aSuccessorOnAnotherNodeIsGrantedOnceTheDepartureHasArrived() {
         StreamCluster world = new StreamCluster();
-        world.declare(SubscriptionType.EXCLUSIVE, 3);
+        world.declare(GroupType.EXCLUSIVE, 3);
         world.publish(2, StreamWorld.keys(5));
         StreamClient first = world.at("n1").worker("first", 10);
         StreamClient next = world.at("n2").connect("next", 10, 0).work();

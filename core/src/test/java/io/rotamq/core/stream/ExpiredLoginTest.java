@@ -7,7 +7,7 @@ import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupType;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,7 +29,7 @@ class ExpiredLoginTest {
     void aConnectionThatEndsWithItsTokenCostsNoAttempt(boolean durable) {
         GroupOptions options = GroupOptions.DEFAULTS.with(GroupOption.MAX_ATTEMPTS, 1);
         if (durable) {
-            world.declare(SubscriptionType.SHARED, 1, options);
+            world.declare(GroupType.SHARED, 1, options);
         } else {
             world.node.regroup((_, _) -> GroupSettings.of("test", options, Set.of()));
         }

@@ -7,9 +7,9 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.stream.StreamClient.Seen;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.JobStatus;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.UserProperty;
@@ -31,7 +31,7 @@ class ExplicitSettlementTest {
 
     @Test
     void aJobKeepsItsKeyAndItsPlaceUntilItIsDone() {
-        world.declare(SubscriptionType.KEY_SHARED, 1);
+        world.declare(GroupType.KEY_SHARED, 1);
         StreamClient a = explicit("a", 3);
         world.publish(2, "k0", "k1", "k2", "k3");
         world.pass(500);
@@ -47,7 +47,7 @@ class ExplicitSettlementTest {
 
     @Test
     void theBrokersPropertiesComeLast() {
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         Seen job = oneJob(explicit("a", 3));
 
         assertThat(UserProperties.decode(job.publish().properties()))
@@ -76,7 +76,7 @@ class ExplicitSettlementTest {
         "retry 1m,60000"
     })
     void aRetryComesAfterItsDelay(String payload, long delay) {
-        world.declare(SubscriptionType.KEY_SHARED, 1, StreamWorld.policy(0, 5));
+        world.declare(GroupType.KEY_SHARED, 1, StreamWorld.policy(0, 5));
         StreamClient a = explicit("a", 3);
         Seen job = oneJob(a);
         long asked = world.now;
@@ -90,7 +90,7 @@ class ExplicitSettlementTest {
 
     @Test
     void aDeadJobBecomesADeadLetterWithItsReason() {
-        world.declare(SubscriptionType.KEY_SHARED, 1);
+        world.declare(GroupType.KEY_SHARED, 1);
         StreamClient a = explicit("a", 3);
 
         settle(a, oneJob(a), "dead no such\nmeter\0: Grüße\n");
@@ -116,7 +116,7 @@ class ExplicitSettlementTest {
                 "\0"
             })
     void aMalformedSettlementIsRefusedAndChangesNothing(String payload) {
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         StreamClient a = explicit("a", 3);
         Seen job = oneJob(a);
 
@@ -130,7 +130,7 @@ class ExplicitSettlementTest {
 
     @Test
     void aTopicNamesOneAttemptOnOneConnection() {
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         StreamClient a = explicit("a", 1);
         Seen job = oneJob(a);
         StreamClient b = explicit("b", 1);
@@ -157,7 +157,7 @@ class ExplicitSettlementTest {
 
     @Test
     void anExtendedJobAndThoseBehindItOutlastTheTimeout() {
-        world.declare(SubscriptionType.KEY_SHARED, 1, StreamWorld.policy(1_000, 3));
+        world.declare(GroupType.KEY_SHARED, 1, StreamWorld.policy(1_000, 3));
         StreamClient a = explicit("a", 3);
         world.publish(1, "k0", "k1");
         for (int i = 0; i < 20; i++) {
@@ -176,12 +176,12 @@ class ExplicitSettlementTest {
         assertThat(a.seen).hasSize(2);
         world.pass(1_500);
         assertThat(a.isClosed()).isTrue();
-        assertThat(world.status().count(SubscriptionCounter.TIMED_OUT)).isEqualTo(1);
+        assertThat(world.status().count(GroupCounter.TIMED_OUT)).isEqualTo(1);
     }
 
     @Test
     void oneExpiredExtensionLeavesALongerOneRunning() {
-        world.declare(SubscriptionType.KEY_SHARED, 1, StreamWorld.policy(1_000, 1));
+        world.declare(GroupType.KEY_SHARED, 1, StreamWorld.policy(1_000, 1));
         StreamClient a = explicit("a", 3);
         world.publish(1, "long", "hung");
         world.pass(300);
@@ -197,7 +197,7 @@ class ExplicitSettlementTest {
     @Test
     void aLateSettlementCountsUntilTheJobIsSentAgain() {
         world.declare(
-                SubscriptionType.SHARED,
+                GroupType.SHARED,
                 1,
                 GroupOptions.DEFAULTS
                         .with(new RetryPolicy(1_000, 0, 60_000, null))
@@ -223,7 +223,7 @@ class ExplicitSettlementTest {
 
     @Test
     void aLeavingWorkerStillSettlesAndTheRestReturnsUncharged() {
-        world.declare(SubscriptionType.KEY_SHARED, 1, StreamWorld.policy(0, 1));
+        world.declare(GroupType.KEY_SHARED, 1, StreamWorld.policy(0, 1));
         StreamClient a = explicit("a", 3);
         world.publish(1, "k0", "k1");
         world.pass(300);
@@ -240,7 +240,7 @@ class ExplicitSettlementTest {
 
     @Test
     void aResumedSessionStaysExplicitThroughARestart() {
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         StreamClient a = world.connect("a", 3, 3_600);
         a.explicit = true;
         a.subscribe(StreamWorld.GROUP, 1);
@@ -258,7 +258,7 @@ class ExplicitSettlementTest {
     @Test
     void theOptionsApplyToEveryWorkerAndSurviveARestart() {
         world.declare(
-                SubscriptionType.SHARED,
+                GroupType.SHARED,
                 1,
                 StreamWorld.policy(0, 0)
                         .with(GroupOption.MAX_INFLIGHT, 50)

@@ -15,12 +15,12 @@ import io.rotamq.core.stream.jobs.JobFilter;
 import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.log.RowTable;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GroupStatus;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.parking.ParkingPolicy;
 import io.rotamq.core.stream.purge.PurgeRequest;
 import io.rotamq.core.stream.seek.SeekRequest;
@@ -62,7 +62,7 @@ class FailingJobsSimulationTest {
 
     @ParameterizedTest
     @CsvSource({"KEY_SHARED,false", "KEY_SHARED,true", "SHARED,false", "SHARED,true"})
-    void keepsOrderGivesNothingUpEarlyAndLosesNothing(SubscriptionType type, boolean cluster) {
+    void keepsOrderGivesNothingUpEarlyAndLosesNothing(GroupType type, boolean cluster) {
         Integer only = Integer.getInteger("stream.seed");
         int withParkedJobs = 0;
         for (int seed : only == null ? IntStream.range(0, SEEDS).toArray() : new int[] {only}) {
@@ -86,7 +86,7 @@ class FailingJobsSimulationTest {
         assertThatThrownBy(
                         () -> {
                             for (int seed = 0; seed < 20; seed++) {
-                                new Run(SubscriptionType.KEY_SHARED, false, fault, seed).play();
+                                new Run(GroupType.KEY_SHARED, false, fault, seed).play();
                             }
                         })
                 .isInstanceOf(AssertionError.class)
@@ -94,7 +94,7 @@ class FailingJobsSimulationTest {
     }
 
     private static final class Run {
-        private final SubscriptionType type;
+        private final GroupType type;
         private final Planted planted;
         private final Random random;
         private final StreamWorld world;
@@ -113,12 +113,12 @@ class FailingJobsSimulationTest {
 
         private final List<String> published = new ArrayList<>();
         private final Map<String, List<Log.RowChange>> oldRows = new HashMap<>();
-        private long subscription;
+        private long groupId;
         private long outageEnd;
         private long epoch;
         private boolean parked;
 
-        Run(SubscriptionType type, boolean cluster, Planted planted, int seed) {
+        Run(GroupType type, boolean cluster, Planted planted, int seed) {
             this.type = type;
             this.planted = planted;
             this.seed = seed;
@@ -150,7 +150,7 @@ class FailingJobsSimulationTest {
             drain();
             publishers.forEach(each -> checker.checkNoneLost(each.confirmed));
             checker.checkNoneGivenUpEarly(world.deadLetters(), ATTEMPTS, RETRY_FOR);
-            if (type == SubscriptionType.KEY_SHARED) {
+            if (type == GroupType.KEY_SHARED) {
                 checker.checkOrder();
             }
             for (MemoryLog log : world.logs.values()) {
@@ -175,13 +175,11 @@ class FailingJobsSimulationTest {
                     StreamWorld.stream(
                             partitions,
                             new Retention(0, 0, 0, true),
-                            StreamWorld.subscription(
+                            StreamWorld.group(
                                     "billing",
-                                    planted == Planted.KEYS_DO_NOT_WAIT
-                                            ? SubscriptionType.SHARED
-                                            : type,
+                                    planted == Planted.KEYS_DO_NOT_WAIT ? GroupType.SHARED : type,
                                     options)));
-            subscription = world.status().definition().id();
+            groupId = world.status().definition().id();
         }
 
         private void act(int lot) {
@@ -307,12 +305,7 @@ class FailingJobsSimulationTest {
                     }
                     JobRequest request =
                             new JobRequest(
-                                    action,
-                                    subscription,
-                                    JobFilter.ALL,
-                                    List.of(job.offset()),
-                                    0,
-                                    1);
+                                    action, groupId, JobFilter.ALL, List.of(job.offset()), 0, 1);
                     streams.jobs(StreamWorld.STREAM, job.partition(), request, ignored());
                 }
             } catch (StreamException _) {
@@ -367,7 +360,7 @@ class FailingJobsSimulationTest {
         }
 
         private static boolean hasParkedJobs(StreamStatus status) {
-            return status.subscriptions().stream()
+            return status.groups().stream()
                     .flatMap(each -> each.partitions().stream())
                     .anyMatch(
                             progress ->
@@ -442,7 +435,7 @@ class FailingJobsSimulationTest {
                     world.settle();
                 }
                 world.pass(150);
-                SubscriptionStatus status = world.status();
+                GroupStatus status = world.status();
                 if (status.lag() == 0 && status.partitions().size() == partitions) {
                     return;
                 }

@@ -9,12 +9,12 @@ import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.GroupSettings.UnmatchedKeys;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.GateOptions;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -75,16 +75,16 @@ class FormerDefaultsTest {
     }
 
     private static GroupOptions options(StreamDefinition stream) {
-        return stream.subscriptions().getFirst().options();
+        return stream.groups().getFirst().options();
     }
 
     private static StreamDefinition group(GroupOptions options) {
-        SubscriptionDefinition group =
-                new SubscriptionDefinition(
+        GroupDefinition group =
+                new GroupDefinition(
                         2,
                         "billing",
                         StreamWorld.filter("orders/#"),
-                        SubscriptionType.KEY_SHARED,
+                        GroupType.KEY_SHARED,
                         Position.EARLIEST,
                         options,
                         false);

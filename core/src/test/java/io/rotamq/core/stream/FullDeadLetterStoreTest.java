@@ -7,8 +7,8 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,7 +36,7 @@ class FullDeadLetterStoreTest {
             StreamCluster.NAMES.forEach(
                     name -> cluster.at(name).node.deadLetterStore().enable(ROOM));
         }
-        world.declare(SubscriptionType.SHARED, 3, GroupOptions.DURABLE);
+        world.declare(GroupType.SHARED, 3, GroupOptions.DURABLE);
         worker = world.connect("w", 10, 0);
         worker.explicit = true;
         worker.subscribe(StreamWorld.GROUP, 1);

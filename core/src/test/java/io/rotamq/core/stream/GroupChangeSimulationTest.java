@@ -10,12 +10,12 @@ import io.rotamq.core.stream.change.NewDefinition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.FieldSource;
 import io.rotamq.core.stream.model.GateOptions;
+import io.rotamq.core.stream.model.GroupDefinition.Change;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionDefinition.Change;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.purge.PurgeRequest;
 import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.mqtt.Publish;
@@ -111,9 +111,7 @@ class GroupChangeSimulationTest {
 
         Run(boolean cluster, boolean faults, int seed) {
             this.faults = faults;
-            policy =
-                    StreamWorld.withAffinity(
-                            StreamWorld.policy(0, 0), SubscriptionType.KEY_SHARED, seed);
+            policy = StreamWorld.withAffinity(StreamWorld.policy(0, 0), GroupType.KEY_SHARED, seed);
             shared = seed % 2 == 1;
             resending = seed % 4 >= 2;
             hasty = faults || !cluster || seed % 3 == 2;
@@ -133,8 +131,7 @@ class GroupChangeSimulationTest {
             world.declare(
                     shared
                             ? first.with(
-                                    StreamWorld.subscription(
-                                                    "audit", SubscriptionType.SHARED, options)
+                                    StreamWorld.group("audit", GroupType.SHARED, options)
                                             .withoutUnusedAffinity())
                             : first);
             for (int round = 0; round < 4; round++) {
@@ -171,7 +168,7 @@ class GroupChangeSimulationTest {
                             StreamWorld.filter(pick(FILTERS)),
                             pick(KEYS),
                             1 + random.nextInt(4),
-                            SubscriptionType.KEY_SHARED));
+                            GroupType.KEY_SHARED));
         }
 
         private void awaitSeal() {
@@ -194,15 +191,14 @@ class GroupChangeSimulationTest {
                                 group.filter(),
                                 stream.key(),
                                 stream.partitions(),
-                                SubscriptionType.KEY_SHARED));
+                                GroupType.KEY_SHARED));
             }
         }
 
         private void changeAudit() {
             change(
                     AUDIT,
-                    new NewDefinition(
-                            AUDIT.filter(), RoutingKey.BY_TOPIC, 2, SubscriptionType.SHARED));
+                    new NewDefinition(AUDIT.filter(), RoutingKey.BY_TOPIC, 2, GroupType.SHARED));
         }
 
         private void change(SubscriptionFilter group, NewDefinition wanted) {
@@ -387,7 +383,7 @@ class GroupChangeSimulationTest {
             StreamDefinition stream = ChangingGroup.stream(world.node);
             StreamStatus status =
                     world.call(then -> world.node.streams().status(stream.name(), then));
-            return status.subscriptions().stream()
+            return status.groups().stream()
                     .filter(each -> each.definition().share().equals("billing"))
                     .allMatch(
                             each ->

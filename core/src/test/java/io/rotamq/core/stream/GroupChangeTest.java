@@ -12,12 +12,12 @@ import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -46,7 +46,7 @@ class GroupChangeTest {
         ChangingGroup.change(world, filter, key, partitions);
     }
 
-    private SubscriptionDefinition group() {
+    private GroupDefinition group() {
         return ChangingGroup.group(world.node);
     }
 
@@ -138,13 +138,12 @@ class GroupChangeTest {
     @CsvSource({"false,audit", "false,billing", "true,audit", "true,billing"})
     void aSharedStreamGoesWithTheLastOfItsChangingGroups(boolean cluster, String first) {
         world = cluster ? new StreamCluster() : world;
-        SubscriptionDefinition audit =
-                StreamWorld.subscription("audit", SubscriptionType.SHARED, OPTIONS);
+        GroupDefinition audit = StreamWorld.group("audit", GroupType.SHARED, OPTIONS);
         world.declare(ChangingGroup.ownStream(2, OPTIONS).with(audit));
         world.publish(1, "a");
         change("orders/#", RoutingKey.BY_TOPIC, 1);
         NewDefinition wanted =
-                new NewDefinition(audit.filter(), RoutingKey.BY_TOPIC, 1, SubscriptionType.SHARED);
+                new NewDefinition(audit.filter(), RoutingKey.BY_TOPIC, 1, GroupType.SHARED);
         world.<Catalog>call(
                 then -> world.node.streams().changes().begin(audit.group(), wanted, false, then));
         world.publish(1, "a");
@@ -171,11 +170,7 @@ class GroupChangeTest {
 
         world.worker("w");
         world.pass(2_000);
-        assertThat(
-                        status("billing-2")
-                                .subscriptions()
-                                .getFirst()
-                                .count(SubscriptionCounter.ACKNOWLEDGED))
+        assertThat(status("billing-2").groups().getFirst().count(GroupCounter.ACKNOWLEDGED))
                 .isEqualTo(5);
     }
 
@@ -201,21 +196,18 @@ class GroupChangeTest {
         world.declare(
                 ChangingGroup.ownStream(2, OPTIONS)
                         .with(
-                                new SubscriptionDefinition(
+                                new GroupDefinition(
                                         0,
                                         "audit",
                                         StreamWorld.filter("orders/b"),
-                                        SubscriptionType.SHARED,
+                                        GroupType.SHARED,
                                         Position.EARLIEST,
                                         OPTIONS,
                                         false)));
         world.publish(3, "a");
         NewDefinition wanted =
                 new NewDefinition(
-                        StreamWorld.filter("orders/b"),
-                        RoutingKey.BY_TOPIC,
-                        1,
-                        SubscriptionType.SHARED);
+                        StreamWorld.filter("orders/b"), RoutingKey.BY_TOPIC, 1, GroupType.SHARED);
         world.<Catalog>call(
                 then ->
                         world.node
@@ -229,7 +221,7 @@ class GroupChangeTest {
         world.publish(1, "b");
         world.pass(1_000);
 
-        assertThat(world.node.streams().catalog().find("audit-2").orElseThrow().subscriptions())
+        assertThat(world.node.streams().catalog().find("audit-2").orElseThrow().groups())
                 .hasSize(1);
         assertThat(subscriber("auditor", "$share/audit/orders/b").work().payloads())
                 .containsExactly("b:0");
@@ -307,8 +299,7 @@ class GroupChangeTest {
         world.publish(1, "a");
         change("orders/a", RoutingKey.BY_TOPIC, 1);
         change("orders/a", RoutingKey.BY_TOPIC, 1);
-        SubscriptionDefinition other =
-                StreamWorld.subscription("other", SubscriptionType.SHARED, OPTIONS);
+        GroupDefinition other = StreamWorld.group("other", GroupType.SHARED, OPTIONS);
 
         assertThatThrownBy(() -> world.change(all -> all.without("billing-2")))
                 .hasMessageContaining("collects the later jobs");
@@ -334,10 +325,8 @@ class GroupChangeTest {
                         all.with(
                                 all.get("orders")
                                         .with(
-                                                StreamWorld.subscription(
-                                                        "billing",
-                                                        SubscriptionType.KEY_SHARED,
-                                                        next))));
+                                                StreamWorld.group(
+                                                        "billing", GroupType.KEY_SHARED, next))));
         world.worker("w");
         world.pass(1_000);
         assertThat(group().group()).hasToString(NARROW);
@@ -379,7 +368,7 @@ class GroupChangeTest {
         world = cluster;
         world.declare(
                 ChangingGroup.ownStream(1, OPTIONS)
-                        .with(StreamWorld.subscription("audit", SubscriptionType.SHARED, OPTIONS)));
+                        .with(StreamWorld.group("audit", GroupType.SHARED, OPTIONS)));
         cluster.electEverywhere("n1");
         cluster.slots.tellDeposed();
         StreamClient worker = cluster.at("n1").worker("w");
@@ -395,7 +384,7 @@ class GroupChangeTest {
                         StreamWorld.filter("orders/#"),
                         RoutingKey.BY_TOPIC,
                         1,
-                        SubscriptionType.KEY_SHARED);
+                        GroupType.KEY_SHARED);
         cluster.at("n1")
                 .call(
                         then -> {

@@ -7,10 +7,10 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.dispatch.JobSnapshot.State;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.parking.ParkingPolicy.Limits;
 import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.core.stream.seek.SeekResult;
@@ -35,12 +35,12 @@ class GroupReplayTest {
         world = cluster ? new StreamCluster() : new StreamWorld();
     }
 
-    private void declare(SubscriptionType type, int partitions, GroupOptions options) {
+    private void declare(GroupType type, int partitions, GroupOptions options) {
         world.declare(
                 StreamWorld.stream(
                         partitions,
                         new Retention(0, 0, 0, true),
-                        StreamWorld.subscription("billing", type, options)));
+                        StreamWorld.group("billing", type, options)));
     }
 
     private void publish(int rounds, String... keys) {
@@ -54,7 +54,7 @@ class GroupReplayTest {
 
     @ParameterizedTest
     @EnumSource
-    void runsTheFinishedJobsSinceThatTimeAgainInOrder(SubscriptionType type) {
+    void runsTheFinishedJobsSinceThatTimeAgainInOrder(GroupType type) {
         declare(type, 3, KEEPING);
         StreamClient worker = world.worker("a");
         publish(2, StreamWorld.keys(6));
@@ -72,7 +72,7 @@ class GroupReplayTest {
 
     @Test
     void passesOverNoOlderJobThatIsWaiting() {
-        declare(SubscriptionType.KEY_SHARED, 1, KEEPING);
+        declare(GroupType.KEY_SHARED, 1, KEEPING);
         publish(50, "k");
 
         assertThat(world.move(SeekRequest.replay(now()))).isEqualTo(SeekResult.NONE);
@@ -84,7 +84,7 @@ class GroupReplayTest {
     void failingJobsKeepTheirAttemptsAndDelaysAlsoWhenTheyAreParked() {
         world.limitParking(new Limits(5, 2 << 20, 100_000, 1_000_000));
         declare(
-                SubscriptionType.KEY_SHARED,
+                GroupType.KEY_SHARED,
                 1,
                 KEEPING.with(GroupOption.RETRY_DELAY, 20_000L)
                         .with(GroupOption.MAX_RETRY_DELAY, 20_000L));
@@ -117,7 +117,7 @@ class GroupReplayTest {
 
     @Test
     void aKeyWaitsForItsRunningJobWhileTheOthersGoOn() {
-        declare(SubscriptionType.KEY_SHARED, 1, KEEPING);
+        declare(GroupType.KEY_SHARED, 1, KEEPING);
         StreamClient worker =
                 world.worker("a", 32)
                         .work(job -> job.payload().equals("slow:1") ? Answer.NONE : Answer.ACK);
@@ -135,7 +135,7 @@ class GroupReplayTest {
 
     @Test
     void saysHowFarTheStreamReachesBack() {
-        declare(SubscriptionType.SHARED, 1, KEEPING.with(GroupOption.KEEP, 5_000L));
+        declare(GroupType.SHARED, 1, KEEPING.with(GroupOption.KEEP, 5_000L));
         world.worker("a");
         Position since = now();
         publish(3, "k");
@@ -150,19 +150,19 @@ class GroupReplayTest {
 
     @Test
     void aDryRunCountsAndChangesNothing() {
-        declare(SubscriptionType.SHARED, 2, KEEPING);
+        declare(GroupType.SHARED, 2, KEEPING);
         publish(5, StreamWorld.keys(4));
 
         assertThat(world.move(SeekRequest.seek(Position.LATEST).withDryRun(true)).dropped())
                 .isEqualTo(20);
 
         assertThat(world.status().lag()).isEqualTo(20);
-        assertThat(world.status().count(SubscriptionCounter.PURGED)).isZero();
+        assertThat(world.status().count(GroupCounter.PURGED)).isZero();
     }
 
     @Test
     void aSeekCountsTheUnfinishedJobsThatItPassesAndDoesNotCallThemDone() {
-        declare(SubscriptionType.KEY_SHARED, 1, KEEPING);
+        declare(GroupType.KEY_SHARED, 1, KEEPING);
         StreamClient worker =
                 world.worker("a", 32)
                         .work(job -> job.key().equals("bad") ? Answer.REJECT : Answer.ACK);
@@ -172,7 +172,7 @@ class GroupReplayTest {
 
         assertThat(world.move(SeekRequest.seek(now())).dropped()).isEqualTo(4);
 
-        assertThat(world.status().count(SubscriptionCounter.PURGED)).isEqualTo(4);
+        assertThat(world.status().count(GroupCounter.PURGED)).isEqualTo(4);
         assertThat(states(6))
                 .containsExactly(
                         State.DROPPED,

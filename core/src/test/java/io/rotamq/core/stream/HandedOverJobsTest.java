@@ -3,9 +3,9 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.stream.StreamClient.Seen;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class HandedOverJobsTest {
     private final StreamCluster world = new StreamCluster();
 
-    private StreamClient busyWorker(SubscriptionType type, long ackTimeout) {
+    private StreamClient busyWorker(GroupType type, long ackTimeout) {
         world.declare(type, 1, StreamWorld.policy(ackTimeout, 5));
         moveLeadersTo("n1");
         StreamClient worker = world.at("n3").worker("a", 1);
@@ -33,7 +33,7 @@ class HandedOverJobsTest {
 
     @ParameterizedTest
     @EnumSource
-    void publishesDoNotWaitForItAndItIsNotRepeated(SubscriptionType type) {
+    void publishesDoNotWaitForItAndItIsNotRepeated(GroupType type) {
         StreamClient worker = busyWorker(type, 0);
         moveLeadersTo("n2");
         world.publish(1, "k");
@@ -49,7 +49,7 @@ class HandedOverJobsTest {
 
     @ParameterizedTest
     @EnumSource
-    void itSurvivesTheStopOfItsFirstLeader(SubscriptionType type) {
+    void itSurvivesTheStopOfItsFirstLeader(GroupType type) {
         StreamClient worker = busyWorker(type, 0);
         moveLeadersTo("n2");
         world.kill("n1");
@@ -64,7 +64,7 @@ class HandedOverJobsTest {
 
     @Test
     void itsWorkerCanGiveItUp() {
-        StreamClient worker = busyWorker(SubscriptionType.KEY_SHARED, 0);
+        StreamClient worker = busyWorker(GroupType.KEY_SHARED, 0);
         moveLeadersTo("n2");
         worker.reject(worker.seen.getFirst(), "dead no such meter");
         worker.work();
@@ -75,7 +75,7 @@ class HandedOverJobsTest {
 
     @Test
     void aDeadLetterThatIsOnItsWayArrivesBeforeTheMove() {
-        StreamClient worker = busyWorker(SubscriptionType.KEY_SHARED, 0);
+        StreamClient worker = busyWorker(GroupType.KEY_SHARED, 0);
         world.slots.quorum(false);
         worker.reject(worker.seen.getFirst(), "dead");
         world.settle();
@@ -89,7 +89,7 @@ class HandedOverJobsTest {
 
     @Test
     void itsRetryWaitsAsLongAsItsWorkerAsks() {
-        StreamClient worker = busyWorker(SubscriptionType.KEY_SHARED, 0);
+        StreamClient worker = busyWorker(GroupType.KEY_SHARED, 0);
         moveLeadersTo("n2");
         worker.reject(worker.seen.getFirst(), "retry 10s");
         worker.work();
@@ -102,18 +102,18 @@ class HandedOverJobsTest {
 
     @Test
     void itStillTimesOut() {
-        StreamClient worker = busyWorker(SubscriptionType.SHARED, 2_000);
+        StreamClient worker = busyWorker(GroupType.SHARED, 2_000);
         moveLeadersTo("n2");
         StreamClient other = world.worker("b");
         world.await(() -> other.payloads().contains("k:0"));
         assertThat(other.seen.getLast().attempt()).isEqualTo(2);
-        assertThat(world.status().count(SubscriptionCounter.TIMED_OUT)).isOne();
+        assertThat(world.status().count(GroupCounter.TIMED_OUT)).isOne();
         assertThat(worker.payloads()).containsExactly("k:0");
     }
 
     @ParameterizedTest
     @EnumSource
-    void itGoesToAnotherWorkerWhenTheNodeOfItsWorkerDies(SubscriptionType type) {
+    void itGoesToAnotherWorkerWhenTheNodeOfItsWorkerDies(GroupType type) {
         busyWorker(type, 0);
         moveLeadersTo("n2");
         world.kill("n3");
@@ -125,7 +125,7 @@ class HandedOverJobsTest {
 
     @Test
     void aSeekRepeatsIt() {
-        StreamClient worker = busyWorker(SubscriptionType.KEY_SHARED, 0);
+        StreamClient worker = busyWorker(GroupType.KEY_SHARED, 0);
         moveLeadersTo("n2");
         world.seek(Position.EARLIEST);
         worker.work();
@@ -135,7 +135,7 @@ class HandedOverJobsTest {
 
     @Test
     void afterACrashAKeyIsRepeatedInItsOrder() {
-        StreamClient worker = busyWorker(SubscriptionType.KEY_SHARED, 0);
+        StreamClient worker = busyWorker(GroupType.KEY_SHARED, 0);
         worker.answer(worker.seen.getFirst(), true);
         world.settle();
         world.kill("n1");

@@ -8,7 +8,7 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.KeyAffinity;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.idle.IdleWorkers;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.mqtt.UserProperty;
 import java.util.List;
 import java.util.Random;
@@ -183,15 +183,14 @@ class IdleWorkersTest {
     }
 
     private void declare(GroupOptions options) {
-        world.declare(SubscriptionType.KEY_SHARED, PARTITIONS, options);
+        world.declare(GroupType.KEY_SHARED, PARTITIONS, options);
     }
 
     private void pause(boolean paused) {
         world.change(
                 catalog -> {
                     var stream = catalog.get(StreamWorld.STREAM);
-                    return catalog.with(
-                            stream.with(stream.subscriptions().getFirst().withPaused(paused)));
+                    return catalog.with(stream.with(stream.groups().getFirst().withPaused(paused)));
                 });
     }
 

@@ -7,9 +7,9 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.stream.StreamClient.Answer;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Retention;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,7 +30,7 @@ class JobDeadlineTest {
 
     @ParameterizedTest
     @EnumSource
-    void timeBehindEarlierJobsDoesNotCount(SubscriptionType type) {
+    void timeBehindEarlierJobsDoesNotCount(GroupType type) {
         world.declare(type, 4, StreamWorld.policy(1_000, 3));
         StreamClient a = world.worker("a", 32);
         world.publish(1, StreamWorld.keys(100));
@@ -47,7 +47,7 @@ class JobDeadlineTest {
 
     @Test
     void aJobAnsweredWithinAMillisecondHasAKnownTime() {
-        world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(1_000, 3));
+        world.declare(GroupType.SHARED, 1, StreamWorld.policy(1_000, 3));
         StreamClient a = world.worker("a", 32);
         a.work(_ -> Answer.ACK);
         assertThat(world.status().jobs().jobTimeMicros()).isZero();
@@ -60,7 +60,7 @@ class JobDeadlineTest {
 
     @ParameterizedTest
     @EnumSource(names = {"SHARED", "KEY_SHARED"})
-    void unansweredJobsDoNotKeepOthersFromAWorker(SubscriptionType type) {
+    void unansweredJobsDoNotKeepOthersFromAWorker(GroupType type) {
         world.declare(type, 1, StreamWorld.policy(1_000, 3));
         world.publish(1, StreamWorld.keys(40));
         world.publish(10, "good");
@@ -83,7 +83,7 @@ class JobDeadlineTest {
 
     @ParameterizedTest
     @EnumSource
-    void aHungWorkerCostsOnlyItsOldestJobAnAttempt(SubscriptionType type) {
+    void aHungWorkerCostsOnlyItsOldestJobAnAttempt(GroupType type) {
         world.declare(type, 1, StreamWorld.policy(1_000, 1));
         StreamClient hung = world.worker("a", 10);
         world.publish(1, StreamWorld.keys(20));
@@ -99,7 +99,7 @@ class JobDeadlineTest {
 
     @ParameterizedTest
     @EnumSource
-    void aLateAcknowledgementCompletesAJobThatWasNotSentAgain(SubscriptionType type) {
+    void aLateAcknowledgementCompletesAJobThatWasNotSentAgain(GroupType type) {
         world.declare(
                 type,
                 1,
@@ -119,12 +119,12 @@ class JobDeadlineTest {
         world.pass(6_000);
 
         assertThat(a.payloads()).containsExactly("slow:0", "other:0", "slow:1");
-        assertThat(world.status().count(SubscriptionCounter.TIMED_OUT)).isEqualTo(1);
+        assertThat(world.status().count(GroupCounter.TIMED_OUT)).isEqualTo(1);
     }
 
     @Test
     void aJobThatTimedOutCanBeAcknowledgedWhileItWaitsForCredit() {
-        world.declare(SubscriptionType.KEY_SHARED, 1, StreamWorld.policy(1_000, 3));
+        world.declare(GroupType.KEY_SHARED, 1, StreamWorld.policy(1_000, 3));
         StreamClient a = world.worker("a", 2);
         world.publish(1, "slow", "quick", "next");
         world.pass(600);
@@ -140,7 +140,7 @@ class JobDeadlineTest {
 
     @ParameterizedTest
     @EnumSource(names = {"KEY_SHARED", "FAILOVER"})
-    void aMessageThatRetentionRemovesInBackOffFreesItsKey(SubscriptionType type) {
+    void aMessageThatRetentionRemovesInBackOffFreesItsKey(GroupType type) {
         GroupOptions slowRetry =
                 GroupOptions.DEFAULTS
                         .with(RetryPolicy.DEFAULTS)
@@ -150,7 +150,7 @@ class JobDeadlineTest {
                 StreamWorld.stream(
                         1,
                         new Retention(2_000, 0, 0, false),
-                        StreamWorld.subscription("billing", type, slowRetry)));
+                        StreamWorld.group("billing", type, slowRetry)));
         StreamClient a =
                 world.worker("a", 10)
                         .work(seen -> seen.sequence() == 0 ? Answer.REJECT : Answer.ACK);
@@ -166,7 +166,7 @@ class JobDeadlineTest {
     @Test
     void aMessageThatExpiresInBackOffFreesItsKey() {
         world.declare(
-                SubscriptionType.KEY_SHARED,
+                GroupType.KEY_SHARED,
                 1,
                 GroupOptions.DEFAULTS
                         .with(RetryPolicy.DEFAULTS)
@@ -186,7 +186,7 @@ class JobDeadlineTest {
 
     @ParameterizedTest
     @CsvSource({"SHARED,200", "KEY_SHARED,40", "FAILOVER,4", "EXCLUSIVE,1"})
-    void saysHowManyWorkersCouldBeBusyAlsoWithoutAny(SubscriptionType type, long workers) {
+    void saysHowManyWorkersCouldBeBusyAlsoWithoutAny(GroupType type, long workers) {
         world.declare(type, 4);
         world.publish(5, StreamWorld.keys(40));
         world.status();
@@ -197,7 +197,7 @@ class JobDeadlineTest {
 
     @Test
     void timeInWhichTheBrokerDoesNotReadAWorkerDoesNotCount() {
-        world.declare(SubscriptionType.KEY_SHARED, 1, StreamWorld.policy(1_000, 1));
+        world.declare(GroupType.KEY_SHARED, 1, StreamWorld.policy(1_000, 1));
         StreamClient a = world.worker("a", 10);
         world.publish(1, "k");
         a.unread = true;
@@ -212,7 +212,7 @@ class JobDeadlineTest {
 
     @Test
     void aLoneWorkerKeepsItsPrefetchedJobsDespiteAnOfflineWorker() {
-        world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(1_000, 3));
+        world.declare(GroupType.SHARED, 1, StreamWorld.policy(1_000, 3));
         StreamClient offline = world.connect("offline", 1, 3_600);
         offline.subscribe(StreamWorld.GROUP, 1);
         world.pass(300);

@@ -16,10 +16,10 @@ import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.deadletter.StoredDeadLetter;
 import io.rotamq.core.stream.log.RowTable;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
@@ -52,7 +52,7 @@ class JobHistoryTest {
 
     @Test
     void aDeadLetterHasTheFirstAndTheLastFourAttemptsThroughACrash() {
-        world.declare(SubscriptionType.KEY_SHARED, 1, StreamWorld.policy(0, 9));
+        world.declare(GroupType.KEY_SHARED, 1, StreamWorld.policy(0, 9));
         world.publish(1, "k");
         long begun = world.wall();
         for (int attempt = 1; attempt <= 9; attempt++) {
@@ -85,7 +85,7 @@ class JobHistoryTest {
 
     @Test
     void everyKindOfFailureHasItsCause() {
-        world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(1_000, 5));
+        world.declare(GroupType.SHARED, 1, StreamWorld.policy(1_000, 5));
         world.publish(1, "k");
         StreamClient plain = world.worker("plain", 1);
         plain.reject(next(plain), Details.reason("a Reason String"));
@@ -110,7 +110,7 @@ class JobHistoryTest {
 
     @Test
     void anErrorIsCutBetweenCharactersAndLosesItsControlCharacters() {
-        world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(0, 1));
+        world.declare(GroupType.SHARED, 1, StreamWorld.policy(0, 1));
         world.publish(1, "k");
         StreamClient worker = world.worker("w", 1);
 
@@ -148,7 +148,7 @@ class JobHistoryTest {
 
     @Test
     void aJobHasItsIdTimeAndPublisherOnlyForAWorkerThatAsks() {
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         StreamClient silent = world.worker("silent", 1);
         long before = world.wall();
         world.publish(1, "k");
@@ -165,7 +165,7 @@ class JobHistoryTest {
 
     @Test
     void aResumedSessionStillGetsTheDetails() {
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         world.connect("w", 1, 600).subscribe(StreamWorld.GROUP, 1, DETAILS);
         world.pass(500);
         world.crash();
@@ -178,7 +178,7 @@ class JobHistoryTest {
 
     @Test
     void aRedrivenJobKeepsItsIdTimeAndPublisherAndTellsItsRedrivesApart() {
-        world.declare(SubscriptionType.KEY_SHARED, 1);
+        world.declare(GroupType.KEY_SHARED, 1);
         StreamClient worker = world.worker("w", 1, DETAILS);
         world.publish(1, "k");
         Seen job = next(worker);
@@ -205,7 +205,7 @@ class JobHistoryTest {
 
     @Test
     void aPublisherCannotGiveItsJobAnotherId() {
-        world.declare(SubscriptionType.KEY_SHARED, 1);
+        world.declare(GroupType.KEY_SHARED, 1);
         StreamClient worker = explicit("w", DETAILS);
         String[] forged = {
             "attempt",
@@ -240,7 +240,7 @@ class JobHistoryTest {
 
     @ParameterizedTest
     @EnumSource(names = "SHARED", mode = EnumSource.Mode.EXCLUDE)
-    void onlyTheNextJobOfAKeyNamesTheOneThatWasGivenUp(SubscriptionType type) {
+    void onlyTheNextJobOfAKeyNamesTheOneThatWasGivenUp(GroupType type) {
         giveUpFirstJob(type);
         world.crash();
         StreamClient worker = world.worker("w", 1);
@@ -264,7 +264,7 @@ class JobHistoryTest {
 
     @Test
     void afterTwoDeadLettersTheNextJobNamesTheSecond() {
-        giveUpFirstJob(SubscriptionType.KEY_SHARED);
+        giveUpFirstJob(GroupType.KEY_SHARED);
         StreamClient worker = world.worker("w", 1);
         world.publish(2, "k");
 
@@ -283,7 +283,7 @@ class JobHistoryTest {
                         .filter(key -> Stream.partitionOf(key, partitions) == 0)
                         .limit(250_000 / partitions + 1)
                         .toArray(String[]::new);
-        world.declare(SubscriptionType.KEY_SHARED, partitions, StreamWorld.policy(0, 1));
+        world.declare(GroupType.KEY_SHARED, partitions, StreamWorld.policy(0, 1));
         StreamClient worker = world.worker("w", 32).work(_ -> Answer.REJECT);
         world.publish(1, keys);
         world.pass(500);
@@ -299,7 +299,7 @@ class JobHistoryTest {
     @Test
     void aLetterOfAnEarlierReleaseIsRedrivenWithItsId() {
         assumeFalse(world instanceof StreamCluster, "the rule is the same");
-        giveUpFirstJob(SubscriptionType.KEY_SHARED);
+        giveUpFirstJob(GroupType.KEY_SHARED);
         StreamRecord letter = world.deadLetters().getFirst();
         byte[] properties =
                 Arrays.copyOf(
@@ -341,7 +341,7 @@ class JobHistoryTest {
 
     @Test
     void aGroupWithoutOrderNamesNoPreviousJob() {
-        giveUpFirstJob(SubscriptionType.SHARED);
+        giveUpFirstJob(GroupType.SHARED);
         world.publish(1, "k");
 
         assertThat(added(next(world.worker("w", 1)))).doesNotContainKey(AFTER);
@@ -351,7 +351,7 @@ class JobHistoryTest {
     @ValueSource(booleans = {false, true})
     void aSeekAndTheGroupsDeletionLeaveNoRow(boolean deleted) {
         assumeFalse(world instanceof StreamCluster, "its logs are not at hand");
-        giveUpFirstJob(SubscriptionType.KEY_SHARED);
+        giveUpFirstJob(GroupType.KEY_SHARED);
         StreamClient worker = world.worker("w", 1);
         world.publish(1, "other");
         worker.reject(next(worker), "retry 1h");
@@ -371,7 +371,7 @@ class JobHistoryTest {
         assertThat(rows(RowTable.FAILING_JOB) + rows(RowTable.GIVEN_UP_KEY)).isZero();
     }
 
-    private void giveUpFirstJob(SubscriptionType type) {
+    private void giveUpFirstJob(GroupType type) {
         world.declare(type, 1, StreamWorld.policy(0, 5));
         StreamClient worker = world.worker("first", 1);
         world.publish(1, "k");

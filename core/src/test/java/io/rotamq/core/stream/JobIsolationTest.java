@@ -14,8 +14,8 @@ import io.rotamq.core.stream.jobs.JobFilter;
 import io.rotamq.core.stream.jobs.JobReply;
 import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Retention;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.parking.ParkingPolicy.Limits;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +38,7 @@ class JobIsolationTest {
 
     @Test
     void aFullDiskReleasesTheFinishedJobsBehindAFailingOneHoweverFew() {
-        declare(SubscriptionType.KEY_SHARED, UNTIL_ACKNOWLEDGED, PATIENT);
+        declare(GroupType.KEY_SHARED, UNTIL_ACKNOWLEDGED, PATIENT);
         world.publish(1, "bad", "good", "bad", "bad", "good");
         world.pass(3_000);
         assertThat(retained()).isEqualTo(5);
@@ -54,7 +54,7 @@ class JobIsolationTest {
 
     @Test
     void parkingOnAFullDiskStopsIfItFreesNothing() {
-        declare(SubscriptionType.KEY_SHARED, Retention.FOREVER, PATIENT);
+        declare(GroupType.KEY_SHARED, Retention.FOREVER, PATIENT);
         world.publish(1, "bad1", "good");
         fillDisk();
         world.pass(1_000);
@@ -71,7 +71,7 @@ class JobIsolationTest {
 
     @ParameterizedTest
     @EnumSource(names = {"KEY_SHARED", "FAILOVER"})
-    void aJobIsSkippedToItsDeadLetterTopicOnAFullDisk(SubscriptionType type) {
+    void aJobIsSkippedToItsDeadLetterTopicOnAFullDisk(GroupType type) {
         declare(type, UNTIL_ACKNOWLEDGED, PATIENT);
         world.publish(1, "bad");
         fillDisk();
@@ -84,7 +84,7 @@ class JobIsolationTest {
     void aJobDiesOnAFullDiskAlthoughTheDefaultStreamDoesNotExistYet() {
         world.node.deadLetterStore().enable(1 << 20);
         declare(
-                SubscriptionType.KEY_SHARED,
+                GroupType.KEY_SHARED,
                 UNTIL_ACKNOWLEDGED,
                 PATIENT.with(new RetryPolicy(0, 2, 2_000, null)));
         world.publish(1, "bad");
@@ -106,7 +106,7 @@ class JobIsolationTest {
         "SHARED,HANGS,100"
     })
     void localJobsRunWhileAFailingJobCannotBeRead(
-            SubscriptionType type, ColdTier outage, int residentKeys) {
+            GroupType type, ColdTier outage, int residentKeys) {
         world.limitParking(new Limits(10_000, 2 << 20, residentKeys, 1_000_000));
         declare(type, Retention.FOREVER, PATIENT);
         world.publish(2, "bad");
@@ -124,12 +124,12 @@ class JobIsolationTest {
         log().setColdTier(ColdTier.ANSWERS);
         world.pass(6_000);
         assertThat(done).containsExactlyInAnyOrder("bad:0", "bad:1");
-        assertThat(type == SubscriptionType.SHARED || done.getFirst().equals("bad:0")).isTrue();
+        assertThat(type == GroupType.SHARED || done.getFirst().equals("bad:0")).isTrue();
     }
 
     @Test
     void anOffloadedFailingJobIsSeenAndSkippedAfterARestartWithoutTheColdTier() {
-        declare(SubscriptionType.KEY_SHARED, Retention.FOREVER, PATIENT);
+        declare(GroupType.KEY_SHARED, Retention.FOREVER, PATIENT);
         world.publish(2, "bad");
         world.publish(300, "earlier");
         log().offload();
@@ -148,10 +148,9 @@ class JobIsolationTest {
         assertThat(ask(JobRequest.Action.SKIP).decided()).containsExactly(0L);
     }
 
-    private void declare(SubscriptionType type, Retention retention, GroupOptions options) {
+    private void declare(GroupType type, Retention retention, GroupOptions options) {
         world.declare(
-                StreamWorld.stream(
-                        1, retention, StreamWorld.subscription("billing", type, options)));
+                StreamWorld.stream(1, retention, StreamWorld.group("billing", type, options)));
         worker();
     }
 

@@ -15,11 +15,11 @@ import io.rotamq.core.stream.jobs.JobReply;
 import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.jobs.JobRequest.Action;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GroupStatus;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.parking.ParkingPolicy;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ class JobOperationsTest {
     @ParameterizedTest
     @MethodSource("worlds")
     void aSkipIsCommittedWhenItIsConfirmed(StreamWorld world) throws StreamException {
-        world.declare(SubscriptionType.KEY_SHARED, 1, PATIENT);
+        world.declare(GroupType.KEY_SHARED, 1, PATIENT);
         world.worker("a", 10).work(_ -> Answer.REJECT);
         world.publish(2, "k");
         world.pass(1_000);
@@ -75,7 +75,7 @@ class JobOperationsTest {
     @Test
     void everyNodeSeesTheFailingJobsOfANewLeaderAndCanRetryThem() {
         StreamCluster world = new StreamCluster();
-        world.declare(SubscriptionType.KEY_SHARED, 1, PATIENT);
+        world.declare(GroupType.KEY_SHARED, 1, PATIENT);
         StreamClient worker = world.at("n2").worker("a", 10).work(_ -> Answer.REJECT);
         world.publish(2, "k", "l");
         world.pass(61_000);
@@ -83,7 +83,7 @@ class JobOperationsTest {
         world.pass(2_000);
 
         for (String node : StreamCluster.NAMES) {
-            SubscriptionStatus.Failing failing = world.at(node).status().failing();
+            GroupStatus.Failing failing = world.at(node).status().failing();
             assertThat(failing.count()).isEqualTo(2);
             assertThat(failing.oldestAge()).isGreaterThan(61_000);
             assertThat(failing.lastError()).isEqualTo("rejected");
@@ -109,7 +109,7 @@ class JobOperationsTest {
                 StreamWorld.stream(
                         1,
                         new Retention(0, 0, 0, true),
-                        StreamWorld.subscription("billing", SubscriptionType.KEY_SHARED, PATIENT)));
+                        StreamWorld.group("billing", GroupType.KEY_SHARED, PATIENT)));
         StreamClient worker =
                 world.worker("a", 10)
                         .work(seen -> seen.key().startsWith("bad") ? Answer.REJECT : Answer.ACK);
@@ -143,8 +143,8 @@ class JobOperationsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(SubscriptionType.class)
-    void aJobIsSkippedBetweenTwoAttemptsButNotDuringOne(SubscriptionType type) {
+    @EnumSource(GroupType.class)
+    void aJobIsSkippedBetweenTwoAttemptsButNotDuringOne(GroupType type) {
         StreamWorld world = new StreamWorld();
         world.declare(type, 1, StreamWorld.policy(0, 0));
         StreamClient worker = world.worker("a", 1);
@@ -168,7 +168,7 @@ class JobOperationsTest {
     @Test
     void aSeekDuringASkipIsReportedAndItsPositionIsKept() throws StreamException {
         StreamWorld world = new StreamWorld();
-        world.declare(SubscriptionType.KEY_SHARED, 1, PATIENT);
+        world.declare(GroupType.KEY_SHARED, 1, PATIENT);
         StreamClient worker = world.worker("a", 10).work(_ -> Answer.REJECT);
         world.publish(1, "k");
         worker.kill();
@@ -197,7 +197,7 @@ class JobOperationsTest {
     @Test
     void aSearchOfALongBacklogTakesTurns() {
         StreamWorld world = new StreamWorld();
-        world.declare(SubscriptionType.KEY_SHARED, 1, PATIENT);
+        world.declare(GroupType.KEY_SHARED, 1, PATIENT);
         world.publish(40_000, "k");
         world.publish(1, "last");
         JobFilter last = new JobFilter(null, "last", List.of());
@@ -240,16 +240,9 @@ class JobOperationsTest {
             List<Long> offsets,
             long from,
             int limit) {
-        long subscription =
-                world.node
-                        .streams()
-                        .catalog()
-                        .find(STREAM)
-                        .orElseThrow()
-                        .subscriptions()
-                        .getFirst()
-                        .id();
-        return new JobRequest(action, subscription, filter, offsets, from, limit);
+        long groupId =
+                world.node.streams().catalog().find(STREAM).orElseThrow().groups().getFirst().id();
+        return new JobRequest(action, groupId, filter, offsets, from, limit);
     }
 
     private static JobReply ask(StreamWorld world, JobRequest request) {

@@ -6,23 +6,21 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.Log;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Retention;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import org.junit.jupiter.api.Test;
 
 /** The option {@code keep}, in a stream that removes what is acknowledged. */
 class KeepTest {
     private final StreamWorld world = new StreamWorld(2, 0);
 
-    private static SubscriptionDefinition keeping(String share, long millis) {
-        return StreamWorld.subscription(
-                share,
-                SubscriptionType.KEY_SHARED,
-                GroupOptions.DEFAULTS.with(GroupOption.KEEP, millis));
+    private static GroupDefinition keeping(String share, long millis) {
+        return StreamWorld.group(
+                share, GroupType.KEY_SHARED, GroupOptions.DEFAULTS.with(GroupOption.KEEP, millis));
     }
 
-    private void declare(SubscriptionDefinition... groups) {
+    private void declare(GroupDefinition... groups) {
         world.declare(StreamWorld.stream(1, new Retention(0, 0, 0, true), groups));
     }
 

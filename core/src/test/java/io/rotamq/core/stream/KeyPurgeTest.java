@@ -13,10 +13,10 @@ import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.dispatch.JobSnapshot.State;
 import io.rotamq.core.stream.log.RowTable;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.parking.ParkingPolicy.Limits;
 import io.rotamq.core.stream.purge.LetterOrigin;
 import io.rotamq.core.stream.purge.PurgeReply;
@@ -45,10 +45,9 @@ class KeyPurgeTest {
         world = cluster ? new StreamCluster() : new StreamWorld();
     }
 
-    private void declare(SubscriptionType type, Retention retention, GroupOptions options) {
+    private void declare(GroupType type, Retention retention, GroupOptions options) {
         world.declare(
-                StreamWorld.stream(
-                        1, retention, StreamWorld.subscription("billing", type, options)));
+                StreamWorld.stream(1, retention, StreamWorld.group("billing", type, options)));
     }
 
     private void publish(int rounds, String... keys) {
@@ -79,7 +78,7 @@ class KeyPurgeTest {
 
     @ParameterizedTest
     @EnumSource
-    void noDeliveryReadOrReplayHasThemAgainAfterARestart(SubscriptionType type) {
+    void noDeliveryReadOrReplayHasThemAgainAfterARestart(GroupType type) {
         declare(type, Retention.FOREVER, PATIENT);
         StreamClient first = world.worker("a");
         publish(2, "gone", "stays");
@@ -90,7 +89,7 @@ class KeyPurgeTest {
                 .extracting(PurgeReply::records, PurgeReply::jobs)
                 .containsExactly(5L, 3L);
         assertThat(world.status().lag()).isEqualTo(3);
-        assertThat(world.status().count(SubscriptionCounter.PURGED)).isEqualTo(3);
+        assertThat(world.status().count(GroupCounter.PURGED)).isEqualTo(3);
         restart();
         publish(1, "gone");
 
@@ -106,7 +105,7 @@ class KeyPurgeTest {
 
     @ParameterizedTest
     @EnumSource
-    void freesWhatAFailingJobHeldUpWithoutWaitingForItsDelay(SubscriptionType type) {
+    void freesWhatAFailingJobHeldUpWithoutWaitingForItsDelay(GroupType type) {
         declare(
                 type,
                 UNTIL_ACKNOWLEDGED,
@@ -130,7 +129,7 @@ class KeyPurgeTest {
 
     @Test
     void aRunningJobThatFailsIsNeitherRetriedNorGivenUp() {
-        declare(SubscriptionType.KEY_SHARED, UNTIL_ACKNOWLEDGED, StreamWorld.policy(0, 1));
+        declare(GroupType.KEY_SHARED, UNTIL_ACKNOWLEDGED, StreamWorld.policy(0, 1));
         StreamClient worker = world.worker("a", 32);
         publish(2, "k");
 
@@ -147,7 +146,7 @@ class KeyPurgeTest {
     @ValueSource(ints = {0, 100_000})
     void findsParkedJobsThatTheLogNoLongerHas(int residentKeys) {
         world.limitParking(new Limits(5, 2 << 20, residentKeys, 1_000_000));
-        declare(SubscriptionType.KEY_SHARED, UNTIL_ACKNOWLEDGED, PATIENT);
+        declare(GroupType.KEY_SHARED, UNTIL_ACKNOWLEDGED, PATIENT);
         rejecting(job -> job.key().startsWith("bad"));
         publish(3, "bad", "bad-too");
         publish(200, "good");
@@ -168,14 +167,14 @@ class KeyPurgeTest {
     @Test
     void retentionDoesNotCountThemAsLostAndFreesTheirMarks() {
         assumeFalse(world instanceof StreamCluster, "its logs are not at hand");
-        declare(SubscriptionType.SHARED, new Retention(60_000, 0, 0, false), PATIENT);
+        declare(GroupType.SHARED, new Retention(60_000, 0, 0, false), PATIENT);
         publish(1, "stays");
         publish(17_000, "gone");
         purge("gone");
 
         world.pass(63_000);
 
-        assertThat(world.status().count(SubscriptionCounter.REMOVED)).isOne();
+        assertThat(world.status().count(GroupCounter.REMOVED)).isOne();
         assertThat(
                         world.logs.values().stream()
                                 .flatMap(log -> log.rows(RowTable.PURGED.all()).stream()))
@@ -206,7 +205,7 @@ class KeyPurgeTest {
 
     @Test
     void aDryRunCountsTheJobsOfEachGroupAndDropsNone() {
-        declare(SubscriptionType.SHARED, Retention.FOREVER, PATIENT);
+        declare(GroupType.SHARED, Retention.FOREVER, PATIENT);
         publish(3, "gone", "stays");
         PurgeRequest request = new PurgeRequest("gone", List.of(), 0, Long.MAX_VALUE, null, true);
 
@@ -249,7 +248,7 @@ class KeyPurgeTest {
     }
 
     private void giveUp() {
-        declare(SubscriptionType.KEY_SHARED, UNTIL_ACKNOWLEDGED, StreamWorld.policy(0, 1));
+        declare(GroupType.KEY_SHARED, UNTIL_ACKNOWLEDGED, StreamWorld.policy(0, 1));
         rejecting(_ -> true);
         publish(2, "gone", "stays");
         assertThat(letters(DeadLetterRequest.Action.COUNT, 0).count(StreamWorld.GROUP))

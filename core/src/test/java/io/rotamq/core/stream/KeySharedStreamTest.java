@@ -9,9 +9,9 @@ import io.rotamq.core.port.GroupSettings.UnmatchedKeys;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
+import io.rotamq.core.stream.model.GroupStatus;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
-import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -28,7 +28,7 @@ class KeySharedStreamTest {
 
     @BeforeEach
     void declare() {
-        world.declare(SubscriptionType.KEY_SHARED, 2, StreamWorld.policy(30_000, 5));
+        world.declare(GroupType.KEY_SHARED, 2, StreamWorld.policy(30_000, 5));
     }
 
     @Test
@@ -136,7 +136,7 @@ class KeySharedStreamTest {
     @Test
     void heldKeysWaitForAWorkerWhoseFilterMatches() {
         world.declare(
-                SubscriptionType.KEY_SHARED,
+                GroupType.KEY_SHARED,
                 2,
                 GroupOptions.DEFAULTS
                         .with(RetryPolicy.DEFAULTS)
@@ -169,8 +169,7 @@ class KeySharedStreamTest {
         assertThat(
                         world.status().partitions().stream()
                                 .flatMap(each -> each.blocked().oldest().stream()))
-                .containsExactly(
-                        new SubscriptionStatus.BlockedKey("hot", 0, 99_999, "unacknowledged"));
+                .containsExactly(new GroupStatus.BlockedKey("hot", 0, 99_999, "unacknowledged"));
     }
 
     @Test

@@ -3,7 +3,7 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.stream.StreamClient.Seen;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.parking.ParkingPolicy;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,7 +27,7 @@ class LeaderTransferSimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    void aWorkerThatAnswersInTimeGetsEachJobOnce(SubscriptionType type) {
+    void aWorkerThatAnswersInTimeGetsEachJobOnce(GroupType type) {
         for (int seed = 0; seed < SEEDS; seed++) {
             assertThat(play(type, new Random(seed * 0x9E3779B97F4A7C15L)))
                     .as("seed %d", seed)
@@ -36,7 +36,7 @@ class LeaderTransferSimulationTest {
         }
     }
 
-    private static List<String> play(SubscriptionType type, Random random) {
+    private static List<String> play(GroupType type, Random random) {
         StreamCluster world = new StreamCluster(random);
         world.declare(type, 2);
         StreamClient lost = world.worker("lost", 1);
@@ -67,7 +67,7 @@ class LeaderTransferSimulationTest {
     /** Jobs outlast several leaders, or end at any moment of a move; some fail once. */
     @ParameterizedTest
     @EnumSource
-    void noAttemptIsRepeatedHoweverLongItRunsAndWhereverItsWorkerIs(SubscriptionType type) {
+    void noAttemptIsRepeatedHoweverLongItRunsAndWhereverItsWorkerIs(GroupType type) {
         for (int seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed * 0x9E3779B97F4A7C15L);
             StreamCluster world = new StreamCluster(random);

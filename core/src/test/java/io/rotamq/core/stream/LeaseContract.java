@@ -7,10 +7,10 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.KeyAffinity;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.StreamClient.Seen;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Disconnect;
 import io.rotamq.mqtt.ReasonCode;
@@ -35,11 +35,9 @@ abstract class LeaseContract<W extends StreamWorld> {
         return StreamWorld.policy(ackTimeout, 3).with(GroupOption.AFFINITY, KeyAffinity.NONE);
     }
 
-    void declare(SubscriptionType type) {
+    void declare(GroupType type) {
         world.declare(
-                type,
-                1,
-                type == SubscriptionType.KEY_SHARED ? options(0) : StreamWorld.policy(0, 3));
+                type, 1, type == GroupType.KEY_SHARED ? options(0) : StreamWorld.policy(0, 3));
     }
 
     void setLease(long millis) {
@@ -48,7 +46,7 @@ abstract class LeaseContract<W extends StreamWorld> {
                     StreamDefinition stream = catalog.get(StreamWorld.STREAM);
                     return catalog.with(
                             stream.with(
-                                    stream.subscriptions()
+                                    stream.groups()
                                             .getFirst()
                                             .withOptions(
                                                     options(0).with(GroupOption.LEASE, millis))));
@@ -93,14 +91,14 @@ abstract class LeaseContract<W extends StreamWorld> {
 
     @Test
     void theAnswerLeavesAFifthOfTheLeaseForHandlersToStop() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         assertThat(worker("a", 1).answer)
                 .contains("lease 15000", "stop-after 12000", "group-order key");
     }
 
     @ParameterizedTest
     @EnumSource
-    void aJobGoesOnThroughThreeResetsAndLosesNoAttempt(SubscriptionType type) {
+    void aJobGoesOnThroughThreeResetsAndLosesNoAttempt(GroupType type) {
         declare(type);
         LeaseClient worker = busyWorker();
         for (int i = 0; i < 3; i++) {
@@ -115,7 +113,7 @@ abstract class LeaseContract<W extends StreamWorld> {
 
     @Test
     void theKeyOfAWorkerThatIsAwayWaitsUntilItsLeaseEnds() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         LeaseClient worker = busyWorker();
         LeaseClient other = worker("b", 1);
         worker.cut();
@@ -140,7 +138,7 @@ abstract class LeaseContract<W extends StreamWorld> {
 
     @Test
     void aResultCountsAfterTheLeaseIfNoOtherWorkerHasTheJob() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         LeaseClient worker = busyWorker();
         worker.cut();
         worker.end("k:0", "done");
@@ -152,7 +150,7 @@ abstract class LeaseContract<W extends StreamWorld> {
 
     @Test
     void aJobThatTheClaimDoesNotNameComesAgainAsTheSameAttempt() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         LeaseClient worker = busyWorker();
         worker.cut();
         worker.running.clear();
@@ -163,7 +161,7 @@ abstract class LeaseContract<W extends StreamWorld> {
 
     @Test
     void aNewProcessWithTheSameClientIdentifierFreesTheJobs() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         busyWorker().cut();
         LeaseClient successor = worker("a", 1);
         pass(1_000);
@@ -172,7 +170,7 @@ abstract class LeaseContract<W extends StreamWorld> {
 
     @Test
     void anotherWorkerCannotSettleTheJob() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         LeaseClient worker = busyWorker();
         worker.cut();
         LeaseClient other = new LeaseClient(world, "b", "other", 1);
@@ -185,7 +183,7 @@ abstract class LeaseContract<W extends StreamWorld> {
 
     @Test
     void aDisconnectEndsTheLeaseAtOnce() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         LeaseClient worker = busyWorker();
         LeaseClient other = worker("b", 1);
         Objects.requireNonNull(worker.connection)
@@ -196,7 +194,7 @@ abstract class LeaseContract<W extends StreamWorld> {
 
     @Test
     void withoutALeaseTheJobGoesOnWhenTheConnectionEnds() {
-        world.declare(SubscriptionType.KEY_SHARED, 1, options(0).with(GroupOption.LEASE, 0L));
+        world.declare(GroupType.KEY_SHARED, 1, options(0).with(GroupOption.LEASE, 0L));
         LeaseClient worker = busyWorker();
         LeaseClient other = worker("b", 1);
         pass(20_000);
@@ -208,7 +206,7 @@ abstract class LeaseContract<W extends StreamWorld> {
 
     @Test
     void theLeaseAloneTakesNoJobFromALiveConnection() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         LeaseClient worker = busyWorker();
         world.pass(40_000);
         pass(500);
@@ -217,7 +215,7 @@ abstract class LeaseContract<W extends StreamWorld> {
 
     @Test
     void heartbeatsExtendTheDeadline() {
-        world.declare(SubscriptionType.KEY_SHARED, 1, options(2_000));
+        world.declare(GroupType.KEY_SHARED, 1, options(2_000));
         LeaseClient worker = busyWorker();
         pass(10_000);
         assertFinishesBothOnce(worker);
@@ -225,7 +223,7 @@ abstract class LeaseContract<W extends StreamWorld> {
 
     @Test
     void theJobOfAFrozenWorkerWaitsForItsLeaseAlthoughItsDeadlineIsShorter() {
-        world.declare(SubscriptionType.KEY_SHARED, 1, options(10_000));
+        world.declare(GroupType.KEY_SHARED, 1, options(10_000));
         LeaseClient worker = busyWorker();
         LeaseClient other = worker("b", 1);
         StreamClient frozen = Objects.requireNonNull(worker.connection);
@@ -235,12 +233,12 @@ abstract class LeaseContract<W extends StreamWorld> {
         assertThat(other.seen).isEmpty();
         pass(3_000);
         assertThat(other.payloads()).containsExactly("k:0");
-        assertThat(world.status().count(SubscriptionCounter.TIMED_OUT)).isOne();
+        assertThat(world.status().count(GroupCounter.TIMED_OUT)).isOne();
     }
 
     @Test
     void aHandlerThatHangsKeepsItsKeyAndItsSlot() {
-        world.declare(SubscriptionType.KEY_SHARED, 1, options(2_000));
+        world.declare(GroupType.KEY_SHARED, 1, options(2_000));
         LeaseClient worker = busyWorker();
         worker.stopping.addAll(worker.running.keySet());
         pass(5_000);
@@ -255,17 +253,17 @@ abstract class LeaseContract<W extends StreamWorld> {
         worker.end("k:0", "return");
         pass(2_000);
         assertThat(other.payloads()).containsExactly("other:0", "k:0");
-        assertThat(world.status().count(SubscriptionCounter.TIMED_OUT)).isOne();
+        assertThat(world.status().count(GroupCounter.TIMED_OUT)).isOne();
     }
 
     @ParameterizedTest
     @EnumSource(names = {"SHARED", "KEY_SHARED"})
-    void theJobsOfADeadWorkerRunTogetherAfterOneDeathAndApartAfterTwo(SubscriptionType type) {
+    void theJobsOfADeadWorkerRunTogetherAfterOneDeathAndApartAfterTwo(GroupType type) {
         GroupOptions policy = StreamWorld.policy(0, 10);
         world.declare(
                 type,
                 1,
-                type == SubscriptionType.SHARED
+                type == GroupType.SHARED
                         ? policy
                         : policy.with(GroupOption.AFFINITY, KeyAffinity.NONE));
         LeaseClient first = worker("a", 8);
@@ -295,7 +293,7 @@ abstract class LeaseContract<W extends StreamWorld> {
 
     @Test
     void aJobWhoseArrivalKeepsEndingTheConnectionIsGivenUp() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         LeaseClient worker = busyWorker();
         for (int i = 0; i < 10 && !worker.payloads().contains("k:1"); i++) {
             worker.cut();
@@ -308,7 +306,7 @@ abstract class LeaseContract<W extends StreamWorld> {
 
     @Test
     void aRetryDoesNotWaitLongForAnotherWorker() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         busyWorker();
         LeaseClient idle = worker("b", 1);
         world.publish(1, "other");
@@ -339,7 +337,7 @@ abstract class LeaseContract<W extends StreamWorld> {
 
     @Test
     void aLongerLeaseThatWasPromisedOutlastsAChangeOfTheOption() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         LeaseClient worker = busyWorker();
         LeaseClient other = worker("b", 1);
         setLease(2_000);
@@ -356,7 +354,7 @@ abstract class LeaseContract<W extends StreamWorld> {
     @ParameterizedTest
     @CsvSource({"2000, false", "2000, true", "0, false", "0, true"})
     void aShorterLeaseDoesNotApplyToAWorkerThatHasNotHeardOfIt(long lease, boolean crash) {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         LeaseClient worker = busyWorker();
         StreamClient frozen = Objects.requireNonNull(worker.connection);
         worker.connection = null;
@@ -376,7 +374,7 @@ abstract class LeaseContract<W extends StreamWorld> {
 
     @Test
     void aShorterLeaseIsStoredOnceTheLongerOneHasPassed() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         LeaseClient worker = busyWorker();
         setLease(2_000);
         pass(16_000);
@@ -389,7 +387,7 @@ abstract class LeaseContract<W extends StreamWorld> {
 
     @Test
     void aWorkerThatIsLeavingGetsNoFurtherJob() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         LeaseClient worker = busyWorker();
         worker.leaving = true;
         LeaseClient other = worker("b", 1);
@@ -401,7 +399,7 @@ abstract class LeaseContract<W extends StreamWorld> {
 
     @Test
     void aSeekStopsTheJobBeforeItIsRepeated() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         LeaseClient worker = busyWorker();
         LeaseClient other = worker("b", 1);
         worker.leaving = true;
@@ -416,7 +414,7 @@ abstract class LeaseContract<W extends StreamWorld> {
 
     @Test
     void theJobsBehindAFailedOneAreRecalledAndFollowItAgain() {
-        declare(SubscriptionType.FAILOVER);
+        declare(GroupType.FAILOVER);
         LeaseClient worker = worker("a", 3);
         world.publish(4, "k");
         pass(500);

@@ -1,17 +1,17 @@
 package io.rotamq.core.stream;
 
 import static io.rotamq.core.stream.JobOrderChecker.require;
-import static io.rotamq.core.stream.model.SubscriptionType.FAILOVER;
-import static io.rotamq.core.stream.model.SubscriptionType.KEY_SHARED;
-import static io.rotamq.core.stream.model.SubscriptionType.SHARED;
+import static io.rotamq.core.stream.model.GroupType.FAILOVER;
+import static io.rotamq.core.stream.model.GroupType.KEY_SHARED;
+import static io.rotamq.core.stream.model.GroupType.SHARED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.parking.ParkingPolicy;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -77,7 +77,7 @@ class LeaseSimulationTest {
     }
 
     private static final class Run {
-        private static final List<SubscriptionType> TYPES =
+        private static final List<GroupType> TYPES =
                 List.of(KEY_SHARED, KEY_SHARED, KEY_SHARED, SHARED, FAILOVER);
         private static final int FAULTS = 25;
         private static final long BRIEF_MILLIS = 2_000;
@@ -89,7 +89,7 @@ class LeaseSimulationTest {
         private final StreamWorld world;
         private final FaultyBroker broker;
         private final LeaseChecker checker;
-        private final SubscriptionType type;
+        private final GroupType type;
         private final GroupOptions options;
         private final LeasedWorker.Plan plan;
         private final int partitions;
@@ -205,7 +205,7 @@ class LeaseSimulationTest {
                     catalog -> {
                         StreamDefinition stream = catalog.get(StreamWorld.STREAM);
                         return catalog.with(
-                                stream.with(stream.subscriptions().getFirst().withOptions(next)));
+                                stream.with(stream.groups().getFirst().withOptions(next)));
                     };
             try {
                 world.node

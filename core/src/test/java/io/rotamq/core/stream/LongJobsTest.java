@@ -3,7 +3,7 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.share.GroupSnapshot.WorkerSnapshot;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupType;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ class LongJobsTest {
 
     LongJobsTest(boolean cluster) {
         world = cluster ? new StreamCluster() : new StreamWorld();
-        world.declare(SubscriptionType.KEY_SHARED, 1, StreamWorld.policy(0, 0));
+        world.declare(GroupType.KEY_SHARED, 1, StreamWorld.policy(0, 0));
     }
 
     @Test

@@ -8,12 +8,12 @@ import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -107,7 +107,7 @@ class MakeDurableSimulationTest {
                     .containsExactlyInAnyOrderElementsOf(published);
             assertThat(workers).noneMatch(each -> each.isClosed());
             assertThat(world.status().lag()).isZero();
-            assertThat(world.status().count(SubscriptionCounter.ACKNOWLEDGED))
+            assertThat(world.status().count(GroupCounter.ACKNOWLEDGED))
                     .isBetween(1L, published.size() - 1L);
         }
 
@@ -167,14 +167,14 @@ class MakeDurableSimulationTest {
         }
 
         private void convert() {
-            SubscriptionDefinition subscription =
-                    new SubscriptionDefinition(
+            GroupDefinition group =
+                    new GroupDefinition(
                             0,
                             "billing",
                             StreamWorld.filter("orders/#"),
                             strategy == StrategyName.ROUND_ROBIN_PER_GROUP
-                                    ? SubscriptionType.SHARED
-                                    : SubscriptionType.KEY_SHARED,
+                                    ? GroupType.SHARED
+                                    : GroupType.KEY_SHARED,
                             exists ? Position.LATEST : Position.EARLIEST,
                             GroupOptions.DEFAULTS,
                             false);
@@ -185,9 +185,7 @@ class MakeDurableSimulationTest {
                                 catalog ->
                                         catalog.with(
                                                 StreamWorld.stream(
-                                                        partitions,
-                                                        Retention.FOREVER,
-                                                        subscription)),
+                                                        partitions, Retention.FOREVER, group)),
                                 Callback.of(
                                         _ -> converted = true,
                                         problem -> faults.add(problem.getMessage())));

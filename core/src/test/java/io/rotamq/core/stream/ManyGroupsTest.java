@@ -8,12 +8,12 @@ import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GateOptions;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.lang.management.ManagementFactory;
@@ -56,11 +56,11 @@ class ManyGroupsTest {
                 Retention.FOREVER,
                 true,
                 List.of(
-                        new SubscriptionDefinition(
+                        new GroupDefinition(
                                 0,
                                 name,
                                 filter,
-                                SubscriptionType.KEY_SHARED,
+                                GroupType.KEY_SHARED,
                                 Position.EARLIEST,
                                 options,
                                 false)),

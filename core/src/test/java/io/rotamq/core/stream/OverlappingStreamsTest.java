@@ -11,13 +11,13 @@ import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.GateOptions.OnGap;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.Arrays;
 import java.util.List;
@@ -33,7 +33,7 @@ class OverlappingStreamsTest {
     @ValueSource(booleans = {false, true})
     void eachStoresAMessageOnceUnderItsOwnKeyAndKeepsItThroughACrash(boolean cluster) {
         world = cluster ? new StreamCluster() : world;
-        world.declare(SubscriptionType.KEY_SHARED, 1);
+        world.declare(GroupType.KEY_SHARED, 1);
         world.declare(stream("archive", "#", "orders/#", "orders/+"));
 
         world.publish(2, "a");
@@ -48,7 +48,7 @@ class OverlappingStreamsTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void aPublishIsAcknowledgedOnlyWhenAllHaveCommitted(int qos) {
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         world.declare(stream("archive", "#"));
         StreamClient device = world.connect("device", 1, 60);
         String slow = definition("archive").logName(0);
@@ -69,7 +69,7 @@ class OverlappingStreamsTest {
     void aPublishThatOneStreamIsKnownToRefuseIsWrittenToNone() {
         StreamCluster cluster = new StreamCluster();
         world = cluster;
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         world.declare(stream("archive", "#"));
         cluster.electEverywhere("n3");
         cluster.slots.elect(definition("archive").slots().places().getFirst().slot(), "n1");
@@ -99,7 +99,7 @@ class OverlappingStreamsTest {
     @Test
     void anArchiveGetsEachDeadLetterOnceButIsNotWhereTheyAreKept() {
         world.declare(stream("archive", "#"));
-        world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(5_000, 1));
+        world.declare(GroupType.SHARED, 1, StreamWorld.policy(5_000, 1));
         world.worker("worker", 1).work(_ -> StreamClient.Answer.REJECT);
 
         world.publish(1, "a");
@@ -212,15 +212,9 @@ class OverlappingStreamsTest {
         return world.read(stream, 0).stream().map(each -> each.topic().toString()).toList();
     }
 
-    private static SubscriptionDefinition group(String share, String filter, GroupOptions options) {
-        return new SubscriptionDefinition(
-                0,
-                share,
-                filter(filter),
-                SubscriptionType.SHARED,
-                Position.EARLIEST,
-                options,
-                false);
+    private static GroupDefinition group(String share, String filter, GroupOptions options) {
+        return new GroupDefinition(
+                0, share, filter(filter), GroupType.SHARED, Position.EARLIEST, options, false);
     }
 
     private static StreamDefinition stream(String name, String... topics) {

@@ -10,7 +10,7 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.memory.DispatchBudget;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.mqtt.UserProperty;
 import java.util.Comparator;
 import java.util.List;
@@ -37,9 +37,9 @@ class PaceTest {
 
     @ParameterizedTest
     @EnumSource
-    void theRateHoldsOverAllWorkersAndPartitions(SubscriptionType type) {
+    void theRateHoldsOverAllWorkersAndPartitions(GroupType type) {
         world.declare(type, PARTITIONS, rate(20));
-        connect(type == SubscriptionType.EXCLUSIVE ? 1 : 3);
+        connect(type == GroupType.EXCLUSIVE ? 1 : 3);
         world.pass(2_000); // An idle group saves up no burst.
         workers.forEach(StreamClient::work);
         world.publish(5, StreamWorld.keys(60));
@@ -53,7 +53,7 @@ class PaceTest {
 
     @Test
     void oneBusyPartitionGetsTheWholeRate() {
-        world.declare(SubscriptionType.KEY_SHARED, PARTITIONS, rate(20));
+        world.declare(GroupType.KEY_SHARED, PARTITIONS, rate(20));
         connect(1).forEach(StreamClient::work);
         world.publish(200, "only");
         world.pass(5_000);
@@ -64,7 +64,7 @@ class PaceTest {
     @Test
     void aRateBelowOneASecondSpreadsItsDeliveries() {
         world.declare(
-                SubscriptionType.SHARED,
+                GroupType.SHARED,
                 PARTITIONS,
                 PATIENT.with(GroupOption.MAX_RATE, new DeliveryRate(2, 5_000)));
         connect(2).forEach(StreamClient::work);
@@ -77,7 +77,7 @@ class PaceTest {
 
     @Test
     void aKeyWithABacklogDoesNotStarveANewOne() {
-        world.declare(SubscriptionType.KEY_SHARED, 1, rate(5));
+        world.declare(GroupType.KEY_SHARED, 1, rate(5));
         connect(1).forEach(StreamClient::work);
         world.publish(200, "hot");
         world.publish(1, "cold");
@@ -91,7 +91,7 @@ class PaceTest {
     void backlogsBeyondTheReadAheadDoNotStarveANewKey(boolean interleaved) {
         assumeTrue(!(world instanceof StreamCluster), "the dispatcher is the same");
         world.node.streams().parking().budget(new DispatchBudget(1 << 20));
-        world.declare(SubscriptionType.KEY_SHARED, 1, rate(20));
+        world.declare(GroupType.KEY_SHARED, 1, rate(20));
         connect(1).forEach(StreamClient::work);
         world.publish(
                 1,
@@ -118,7 +118,7 @@ class PaceTest {
 
     @Test
     void keysKeepTheirTurnsWhileWorkersComeAndGo() {
-        world.declare(SubscriptionType.KEY_SHARED, 1, rate(10));
+        world.declare(GroupType.KEY_SHARED, 1, rate(10));
         connect(1).forEach(StreamClient::work);
         world.publish(10, StreamWorld.keys(20));
         for (int i = 0; i < 8; i++) {
@@ -131,7 +131,7 @@ class PaceTest {
 
     @ParameterizedTest
     @EnumSource(names = {"SHARED", "KEY_SHARED"})
-    void retriesCountButLeaveOtherJobsHalf(SubscriptionType type) {
+    void retriesCountButLeaveOtherJobsHalf(GroupType type) {
         world.declare(type, 1, rate(10));
         connect(1).getFirst().work(job -> job.key().equals("good") ? Answer.ACK : Answer.REJECT);
         world.publish(1, StreamWorld.keys(40));
@@ -146,7 +146,7 @@ class PaceTest {
 
     @Test
     void theBucketStartsEmptyAfterACrashOrAnElection() {
-        world.declare(SubscriptionType.SHARED, PARTITIONS, rate(1));
+        world.declare(GroupType.SHARED, PARTITIONS, rate(1));
         world.publish(1, StreamWorld.keys(20));
         world.pass(5_000);
         long before = world.now;
@@ -163,7 +163,7 @@ class PaceTest {
 
     @ParameterizedTest
     @EnumSource(names = {"SHARED", "KEY_SHARED", "FAILOVER"})
-    void oneRunningJobGoesRoundTheWorkersAndPartitions(SubscriptionType type) {
+    void oneRunningJobGoesRoundTheWorkersAndPartitions(GroupType type) {
         world.declare(type, PARTITIONS, running(1));
         connect(3);
         world.publish(2, StreamWorld.keys(90));
@@ -181,7 +181,7 @@ class PaceTest {
 
     @ParameterizedTest
     @EnumSource(names = {"SHARED", "KEY_SHARED"})
-    void noPlaceGoesToAJobThatItsWorkerCouldNotStart(SubscriptionType type) {
+    void noPlaceGoesToAJobThatItsWorkerCouldNotStart(GroupType type) {
         world.declare(type, PARTITIONS, running(2));
         world.connectProperties = List.of(new UserProperty("rotamq-concurrency", "1"));
         connect(3);
@@ -209,7 +209,7 @@ class PaceTest {
 
     @Test
     void aJobInBackOffDoesNotCountAsRunning() {
-        world.declare(SubscriptionType.KEY_SHARED, PARTITIONS, running(1));
+        world.declare(GroupType.KEY_SHARED, PARTITIONS, running(1));
         StreamClient worker = connect(1).getFirst();
         world.publish(1, "bad");
         world.pass(200);
@@ -223,15 +223,15 @@ class PaceTest {
 
     @Test
     void aChangeOfTheLimitCountsTheJobsThatRun() {
-        world.declare(SubscriptionType.SHARED, PARTITIONS, PATIENT);
+        world.declare(GroupType.SHARED, PARTITIONS, PATIENT);
         connect(3);
         world.publish(1, StreamWorld.keys(3));
-        world.declare(SubscriptionType.SHARED, PARTITIONS, running(5));
+        world.declare(GroupType.SHARED, PARTITIONS, running(5));
         world.publish(1, StreamWorld.keys(20));
         world.pass(500);
         assertThat(unanswered()).isEqualTo(5);
 
-        world.declare(SubscriptionType.SHARED, PARTITIONS, PATIENT);
+        world.declare(GroupType.SHARED, PARTITIONS, PATIENT);
         world.pass(500);
 
         assertThat(unanswered()).isEqualTo(23);
@@ -239,7 +239,7 @@ class PaceTest {
 
     @ParameterizedTest
     @EnumSource(names = {"SHARED", "KEY_SHARED"})
-    void theJobsOfALeaderThatDiedStillCount(SubscriptionType type) {
+    void theJobsOfALeaderThatDiedStillCount(GroupType type) {
         assumeTrue(world instanceof StreamCluster);
         StreamCluster cluster = (StreamCluster) world;
         world.declare(type, PARTITIONS, running(6));

@@ -9,10 +9,10 @@ import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.log.RowTable;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.parking.ParkingPolicy.Limits;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ class ParkedJobsTest {
     void theLogIsReleasedOnceTenThousandFinishedRecordsLieBehindAFailingJob() {
         assumeFalse(world instanceof StreamCluster, "the threshold is the same");
         world.limitParking(Limits.DEFAULTS);
-        declare(SubscriptionType.KEY_SHARED, UNTIL_ACKNOWLEDGED, PATIENT);
+        declare(GroupType.KEY_SHARED, UNTIL_ACKNOWLEDGED, PATIENT);
         worker();
         world.publish(2, "bad");
         world.publish(9_999, "good");
@@ -63,7 +63,7 @@ class ParkedJobsTest {
 
     @Test
     void nothingIsCopiedInAFullOutage() {
-        declare(SubscriptionType.KEY_SHARED, UNTIL_ACKNOWLEDGED, PATIENT);
+        declare(GroupType.KEY_SHARED, UNTIL_ACKNOWLEDGED, PATIENT);
         fails = _ -> true;
         worker();
         world.publish(20, StreamWorld.keys(5));
@@ -75,7 +75,7 @@ class ParkedJobsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"SHARED", "KEY_SHARED"})
-    void parkedJobsSurviveCrashesAndCountInTheStatus(SubscriptionType type) {
+    void parkedJobsSurviveCrashesAndCountInTheStatus(GroupType type) {
         park(type);
         world.crash();
         world.crash();
@@ -89,14 +89,14 @@ class ParkedJobsTest {
         recover();
 
         assertThat(done).containsExactlyInAnyOrder("bad:0", "bad:1", "bad:2", "bad:3");
-        assertThat(type == SubscriptionType.SHARED || isSorted(done)).isTrue();
+        assertThat(type == GroupType.SHARED || isSorted(done)).isTrue();
         assertThat(rows()).isZero();
     }
 
     @ParameterizedTest
     @EnumSource(names = {"FAILOVER", "EXCLUSIVE", "KEY_SHARED"})
-    void jobsParkedUnderOneTypeRunInOrderUnderAnother(SubscriptionType type) {
-        park(SubscriptionType.SHARED);
+    void jobsParkedUnderOneTypeRunInOrderUnderAnother(GroupType type) {
+        park(GroupType.SHARED);
         declare(type, UNTIL_ACKNOWLEDGED, PATIENT);
         world.publish(1, "bad");
 
@@ -107,19 +107,19 @@ class ParkedJobsTest {
 
     @Test
     void theLimitsOfRetentionRemoveNoParkedJob() {
-        park(SubscriptionType.KEY_SHARED);
-        declare(SubscriptionType.KEY_SHARED, new Retention(1_000, 0, 1, false), PATIENT);
+        park(GroupType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED, new Retention(1_000, 0, 1, false), PATIENT);
         world.pass(3_000);
 
         recover();
 
         assertThat(done).containsExactly("bad:0", "bad:1", "bad:2");
-        assertThat(world.status().count(SubscriptionCounter.REMOVED)).isZero();
+        assertThat(world.status().count(GroupCounter.REMOVED)).isZero();
     }
 
     @Test
     void aSeekKeepsTheParkedJobsFromItsPositionOn() {
-        long second = park(SubscriptionType.KEY_SHARED);
+        long second = park(GroupType.KEY_SHARED);
         world.seek(Position.EARLIEST);
         assertThat(world.status().lag()).isEqualTo(3);
 
@@ -133,7 +133,7 @@ class ParkedJobsTest {
 
     @Test
     void aSeekToTheEndDropsThem() {
-        park(SubscriptionType.KEY_SHARED);
+        park(GroupType.KEY_SHARED);
 
         world.seek(Position.LATEST);
         world.crash();
@@ -145,7 +145,7 @@ class ParkedJobsTest {
 
     @Test
     void theyGoWithTheirGroup() {
-        park(SubscriptionType.KEY_SHARED);
+        park(GroupType.KEY_SHARED);
         assertThat(rows()).isEqualTo(world instanceof StreamCluster ? 0 : 6);
 
         world.change(
@@ -157,9 +157,9 @@ class ParkedJobsTest {
 
     @Test
     void aParkedJobBecomesADeadLetterWhenTheGroupLosesPatience() {
-        park(SubscriptionType.KEY_SHARED);
+        park(GroupType.KEY_SHARED);
 
-        declare(SubscriptionType.KEY_SHARED, UNTIL_ACKNOWLEDGED, StreamWorld.policy(0, 1));
+        declare(GroupType.KEY_SHARED, UNTIL_ACKNOWLEDGED, StreamWorld.policy(0, 1));
         world.pass(4_000);
 
         assertThat(world.deadLetters().stream().map(StreamWorld::payload))
@@ -170,7 +170,7 @@ class ParkedJobsTest {
 
     @Test
     void aParkedJobExpires() {
-        declare(SubscriptionType.KEY_SHARED, UNTIL_ACKNOWLEDGED, PATIENT);
+        declare(GroupType.KEY_SHARED, UNTIL_ACKNOWLEDGED, PATIENT);
         worker();
         world.publish(1, "good");
         world.publisher.publish("orders/bad", world.next("bad"), 1, 8);
@@ -180,7 +180,7 @@ class ParkedJobsTest {
 
         world.pass(6_000);
 
-        assertThat(world.status().count(SubscriptionCounter.EXPIRED)).isEqualTo(1);
+        assertThat(world.status().count(GroupCounter.EXPIRED)).isEqualTo(1);
         assertThat(world.status().lag()).isZero();
         assertThat(rows()).isZero();
     }
@@ -188,7 +188,7 @@ class ParkedJobsTest {
     @Test
     void aBlockedKeyWhoseQueueOutgrowsTheCursorHoldsUpNoOther() {
         world.limitParking(new Limits(10_000, 128, 100_000, 1_000_000));
-        declare(SubscriptionType.KEY_SHARED, UNTIL_ACKNOWLEDGED, PATIENT);
+        declare(GroupType.KEY_SHARED, UNTIL_ACKNOWLEDGED, PATIENT);
         world.publish(1_200, "bad");
         world.publish(1, "good");
         worker();
@@ -204,7 +204,7 @@ class ParkedJobsTest {
     @Test
     void keysThatMemoryHasNoRoomForKeepTheirOrder() {
         world.limitParking(new Limits(20, 2 << 20, 2, 1_000_000));
-        declare(SubscriptionType.KEY_SHARED, UNTIL_ACKNOWLEDGED, slowly());
+        declare(GroupType.KEY_SHARED, UNTIL_ACKNOWLEDGED, slowly());
         String[] bad = IntStream.range(0, 30).mapToObj(i -> "bad" + i).toArray(String[]::new);
         worker();
         world.publish(2, bad);
@@ -228,13 +228,13 @@ class ParkedJobsTest {
     @Test
     void anEvictedKeyGoesOnWhenRetentionRemovesItsFailingJob() {
         world.limitParking(new Limits(10_000, 2 << 20, 0, 1_000_000));
-        declare(SubscriptionType.KEY_SHARED, Retention.FOREVER, slowly());
+        declare(GroupType.KEY_SHARED, Retention.FOREVER, slowly());
         fails = job -> job.sequence() == 0;
         worker();
         world.publish(3, "k");
         world.pass(500);
 
-        declare(SubscriptionType.KEY_SHARED, new Retention(0, 0, 2, false), slowly());
+        declare(GroupType.KEY_SHARED, new Retention(0, 0, 2, false), slowly());
         world.pass(2_000);
 
         assertThat(done).containsExactly("k:1", "k:2");
@@ -248,7 +248,7 @@ class ParkedJobsTest {
         int keys = 160_000;
         world.limitParking(Limits.DEFAULTS);
         declare(
-                SubscriptionType.KEY_SHARED,
+                GroupType.KEY_SHARED,
                 UNTIL_ACKNOWLEDGED,
                 GroupOptions.DURABLE
                         .with(GroupOption.RETRY_DELAY, 30_000L)
@@ -271,7 +271,7 @@ class ParkedJobsTest {
     @Tag("full")
     @ParameterizedTest
     @EnumSource(names = {"SHARED", "KEY_SHARED"})
-    void manyJobsInAShortBackOffHoldUpNoOther(SubscriptionType type) {
+    void manyJobsInAShortBackOffHoldUpNoOther(GroupType type) {
         assumeFalse(world instanceof StreamCluster, "the dispatcher is the same");
         world.limitParking(Limits.DEFAULTS);
         declare(
@@ -288,7 +288,7 @@ class ParkedJobsTest {
     }
 
     /** Parks three jobs of the key {@code bad}; returns the time of the second. */
-    private long park(SubscriptionType type) {
+    private long park(GroupType type) {
         declare(type, UNTIL_ACKNOWLEDGED, PATIENT);
         worker();
         world.publish(1, "bad");
@@ -327,10 +327,9 @@ class ParkedJobsTest {
                 .with(GroupOption.RETRY_DELAY, 5_000L);
     }
 
-    private void declare(SubscriptionType type, Retention retention, GroupOptions options) {
+    private void declare(GroupType type, Retention retention, GroupOptions options) {
         world.declare(
-                StreamWorld.stream(
-                        1, retention, StreamWorld.subscription("billing", type, options)));
+                StreamWorld.stream(1, retention, StreamWorld.group("billing", type, options)));
     }
 
     private static boolean isSorted(List<String> jobs) {

@@ -6,8 +6,8 @@ import io.rotamq.core.Node;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.RetryPolicy;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Retention;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -48,7 +48,7 @@ class PlainBacklogTest {
         StreamClient worker = world.worker("first", 3);
         world.pass(1_000);
         world.publish(10, "k");
-        world.declare(SubscriptionType.KEY_SHARED, 2, GroupOptions.DEFAULTS);
+        world.declare(GroupType.KEY_SHARED, 2, GroupOptions.DEFAULTS);
         world.publish(5, "k");
         return worker;
     }
@@ -81,12 +81,12 @@ class PlainBacklogTest {
     }
 
     @Test
-    void aSubscriptionThatReplaysAStreamWaitsForPrefetchedJobsWhileTheyAreBeingCompleted() {
+    void aGroupThatReplaysAStreamWaitsForPrefetchedJobsWhileTheyAreBeingCompleted() {
         StreamWorld world = new StreamWorld();
         StreamClient worker = world.worker("slow", 10);
         world.publish(4, "k");
         world.declare(StreamWorld.stream(1, Retention.FOREVER));
-        world.declare(SubscriptionType.SHARED, 1, GroupOptions.DEFAULTS);
+        world.declare(GroupType.SHARED, 1, GroupOptions.DEFAULTS);
         world.publish(1, "k");
 
         for (int i = 0; i < 4; i++) {

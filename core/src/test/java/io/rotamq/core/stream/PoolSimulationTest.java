@@ -10,7 +10,7 @@ import io.rotamq.core.port.KeyAffinity;
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.memory.DispatchBudget;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -155,7 +155,7 @@ class PoolSimulationTest {
             change(
                     () ->
                             world.declare(
-                                    SubscriptionType.KEY_SHARED,
+                                    GroupType.KEY_SHARED,
                                     partitions,
                                     StreamWorld.policy(0, 0)
                                             .with(GroupOption.UNMATCHED_KEYS, UnmatchedKeys.HOLD)

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.KeyAffinity;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.mqtt.UserProperty;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +84,7 @@ class PrefetchTest {
     }
 
     private void declare(GroupOptions options) {
-        world.declare(SubscriptionType.KEY_SHARED, PARTITIONS, options);
+        world.declare(GroupType.KEY_SHARED, PARTITIONS, options);
     }
 
     private StreamClient worker(@Nullable String concurrency, @Nullable String prefetch) {

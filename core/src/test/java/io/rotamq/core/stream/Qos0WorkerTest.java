@@ -3,11 +3,11 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.GroupOptions;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupType;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A subscription at QoS 0 from before its group was durable takes no job. */
+/** A group at QoS 0 from before its group was durable takes no job. */
 class Qos0WorkerTest {
     @ParameterizedTest(name = "cluster: {0}")
     @ValueSource(booleans = {false, true})
@@ -17,7 +17,7 @@ class Qos0WorkerTest {
         before.subscribe(StreamWorld.GROUP, 0);
         world.pass(500);
         before.kill();
-        world.declare(SubscriptionType.SHARED, 3, GroupOptions.DURABLE);
+        world.declare(GroupType.SHARED, 3, GroupOptions.DURABLE);
         world.publish(2, StreamWorld.keys(5));
 
         StreamClient resumed =

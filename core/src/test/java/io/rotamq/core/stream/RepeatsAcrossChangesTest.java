@@ -10,8 +10,8 @@ import io.rotamq.core.stream.deadletter.DeadLetterReply;
 import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GateOptions;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,19 +30,13 @@ class RepeatsAcrossChangesTest {
                 ChangingGroup.ownStream(2, OPTIONS)
                         .with(new GateOptions(GateRig.ids(WINDOW), null));
         world.declare(
-                shared
-                        ? own.with(
-                                StreamWorld.subscription("audit", SubscriptionType.SHARED, OPTIONS))
-                        : own);
+                shared ? own.with(StreamWorld.group("audit", GroupType.SHARED, OPTIONS)) : own);
     }
 
     private void change(RoutingKey key, int partitions) {
         NewDefinition wanted =
                 new NewDefinition(
-                        StreamWorld.filter("orders/#"),
-                        key,
-                        partitions,
-                        SubscriptionType.KEY_SHARED);
+                        StreamWorld.filter("orders/#"), key, partitions, GroupType.KEY_SHARED);
         world.<Catalog>call(
                 then ->
                         world.node

@@ -9,11 +9,11 @@ import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.change.NewDefinition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.GateOptions;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.ProtocolVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +52,7 @@ class ResentPublishSimulationTest {
     void eachStreamStoresEachMessageOnce(int seed) throws StreamException {
         random = new Random(seed * 0x9E3779B97F4A7C15L);
         world = seed % 2 == 0 ? new StreamWorld() : new StreamCluster(random);
-        world.declare(SubscriptionType.KEY_SHARED, 3, GroupOptions.DEFAULTS);
+        world.declare(GroupType.KEY_SHARED, 3, GroupOptions.DEFAULTS);
         world.declare(
                 new StreamDefinition(
                         0,
@@ -101,7 +101,7 @@ class ResentPublishSimulationTest {
                         StreamWorld.filter("orders/#"),
                         new RoutingKey.Topic(),
                         2,
-                        SubscriptionType.KEY_SHARED);
+                        GroupType.KEY_SHARED);
         world.node
                 .streams()
                 .changes()

@@ -8,9 +8,9 @@ import io.rotamq.core.port.MemoryLog;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.stream.log.RowTable;
 import io.rotamq.core.stream.model.GateOptions.OnGap;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.ProtocolVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,12 +100,12 @@ class ResentPublishTest {
     void aGroupThatStartsBehindTheFirstCopyGetsTheResend() {
         device.publish("orders/a", "a:0");
         crashBetweenTheCommits();
-        SubscriptionDefinition late =
-                new SubscriptionDefinition(
+        GroupDefinition late =
+                new GroupDefinition(
                         0,
                         "billing",
                         StreamWorld.filter("orders/#"),
-                        SubscriptionType.KEY_SHARED,
+                        GroupType.KEY_SHARED,
                         Position.LATEST,
                         GroupOptions.DEFAULTS,
                         false);

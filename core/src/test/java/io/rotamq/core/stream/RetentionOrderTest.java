@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.StreamClient.Answer;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -50,7 +50,7 @@ class RetentionOrderTest {
         world.publish(500, "hot");
         world.pass(5_000);
 
-        assertThat(world.status().count(SubscriptionCounter.REMOVED)).isZero();
+        assertThat(world.status().count(GroupCounter.REMOVED)).isZero();
         assertThat(world.status().lag()).isEqualTo(500);
         assertThat(stored().size()).isBetween(byBytes ? 950 : 1_000, 1_000);
     }
@@ -67,7 +67,7 @@ class RetentionOrderTest {
         limitTo(all.subList(0, 250));
         world.pass(5_000);
 
-        assertThat(world.status().count(SubscriptionCounter.REMOVED)).isZero();
+        assertThat(world.status().count(GroupCounter.REMOVED)).isZero();
         assertThat(stored().size()).isBetween(byBytes ? 240 : 250, 250);
     }
 
@@ -107,8 +107,7 @@ class RetentionOrderTest {
         return StreamWorld.stream(
                 PARTITIONS,
                 retention,
-                StreamWorld.subscription(
-                        "billing", SubscriptionType.SHARED, GroupOptions.DEFAULTS));
+                StreamWorld.group("billing", GroupType.SHARED, GroupOptions.DEFAULTS));
     }
 
     /** Sets the limit to the size of these records. */

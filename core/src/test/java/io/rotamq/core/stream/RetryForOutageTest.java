@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ class RetryForOutageTest {
 
     private void start(GroupOptions options) {
         world.node.deadLetterStore().enable(1 << 20);
-        world.declare(SubscriptionType.KEY_SHARED, 1, options);
+        world.declare(GroupType.KEY_SHARED, 1, options);
         worker = world.worker("w", 10);
     }
 
@@ -47,7 +47,7 @@ class RetryForOutageTest {
     }
 
     private long deadLetters() {
-        return world.status().count(SubscriptionCounter.DEAD_LETTERED);
+        return world.status().count(GroupCounter.DEAD_LETTERED);
     }
 
     @Test

@@ -11,8 +11,8 @@ import io.rotamq.core.port.OptionType;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.log.RowTable;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -47,7 +47,7 @@ class RetryForTest {
 
     @ParameterizedTest
     @EnumSource
-    void anOutageCostsNoJobAndNoOrder(SubscriptionType type) {
+    void anOutageCostsNoJobAndNoOrder(GroupType type) {
         world.declare(type, 2, PATIENT);
         StreamClient worker = failing("w");
         world.publish(5, "a", "b", "c");
@@ -65,7 +65,7 @@ class RetryForTest {
                             .filter(job -> job.key().equals(key))
                             .map(Seen::sequence)
                             .toList();
-            assertThat(type == SubscriptionType.SHARED ? done.stream().sorted().toList() : done)
+            assertThat(type == GroupType.SHARED ? done.stream().sorted().toList() : done)
                     .containsExactly(0, 1, 2, 3, 4);
         }
         assertThat(world.deadLetters()).isEmpty();
@@ -75,7 +75,7 @@ class RetryForTest {
 
     @ParameterizedTest
     @EnumSource(names = {"SHARED", "KEY_SHARED"})
-    void theTimeCountsFromTheFirstFailureThroughCrashesAndElections(SubscriptionType type) {
+    void theTimeCountsFromTheFirstFailureThroughCrashesAndElections(GroupType type) {
         world.declare(type, 1, PATIENT);
         world.publish(1, "k");
         world.pass(5_000);
@@ -99,7 +99,7 @@ class RetryForTest {
 
     @ParameterizedTest
     @EnumSource
-    void noJobIsGivenUpWhileNoneSucceeds(SubscriptionType type) {
+    void noJobIsGivenUpWhileNoneSucceeds(GroupType type) {
         world.declare(type, 1, PATIENT);
         failing("w");
         world.publish(2, "a", "b");
@@ -113,7 +113,7 @@ class RetryForTest {
     @Test
     void theAttemptsMustBeUsedToo() {
         world.declare(
-                SubscriptionType.KEY_SHARED,
+                GroupType.KEY_SHARED,
                 1,
                 PATIENT.with(GroupOption.RETRY_FOR, 1_000L).with(GroupOption.MAX_ATTEMPTS, 8));
         StreamClient worker = failing("w");
@@ -128,17 +128,15 @@ class RetryForTest {
     @Test
     void foreverAndUnlimitedAttemptsNeverGiveUpAndAChangeAppliesToTheNextFailure() {
         world.declare(
-                SubscriptionType.KEY_SHARED,
-                1,
-                PATIENT.with(GroupOption.RETRY_FOR, OptionType.FOREVER));
+                GroupType.KEY_SHARED, 1, PATIENT.with(GroupOption.RETRY_FOR, OptionType.FOREVER));
         StreamClient worker = failing("w");
         world.publish(2, "k");
         world.pass(RETRY_FOR + 3_000);
-        world.declare(SubscriptionType.KEY_SHARED, 1, PATIENT.with(GroupOption.MAX_ATTEMPTS, 0));
+        world.declare(GroupType.KEY_SHARED, 1, PATIENT.with(GroupOption.MAX_ATTEMPTS, 0));
         world.pass(5_000);
         assertThat(worker.payloads()).containsOnly("k:0");
 
-        world.declare(SubscriptionType.KEY_SHARED, 1, PATIENT);
+        world.declare(GroupType.KEY_SHARED, 1, PATIENT);
         passWhileOthersSucceed(2_500);
 
         assertThat(world.deadLetters()).map(StreamWorld::payload).containsExactly("k:0");
@@ -147,9 +145,7 @@ class RetryForTest {
     @Test
     void aDeadJobAndOnRejectDeadLetterDoNotWait() {
         world.declare(
-                SubscriptionType.KEY_SHARED,
-                1,
-                PATIENT.with(GroupOption.ON_REJECT, OnReject.DEAD_LETTER));
+                GroupType.KEY_SHARED, 1, PATIENT.with(GroupOption.ON_REJECT, OnReject.DEAD_LETTER));
         StreamClient worker = world.worker("w", 2);
         world.publish(1, "a", "b");
         world.await(() -> worker.seen.size() == 2);
@@ -163,7 +159,7 @@ class RetryForTest {
 
     @Test
     void timeoutsFollowTheSameRule() {
-        world.declare(SubscriptionType.SHARED, 1, PATIENT.with(GroupOption.ACK_TIMEOUT, 200L));
+        world.declare(GroupType.SHARED, 1, PATIENT.with(GroupOption.ACK_TIMEOUT, 200L));
         StreamClient worker = world.worker("w", 100).work(forBadJobs(Answer.NONE));
         world.publish(1, "k");
         world.await(() -> !worker.seen.isEmpty());
@@ -173,7 +169,7 @@ class RetryForTest {
 
     @Test
     void aSeekLetsAJobBeginAnew() {
-        world.declare(SubscriptionType.KEY_SHARED, 1, PATIENT);
+        world.declare(GroupType.KEY_SHARED, 1, PATIENT);
         failing("w");
         world.publish(1, "k");
         world.pass(10_000);
@@ -186,7 +182,7 @@ class RetryForTest {
     @Test
     void settingTheClockForwardGivesNoJobUp() {
         assumeFalse(world instanceof StreamCluster, "the rule is the same");
-        world.declare(SubscriptionType.KEY_SHARED, 1, PATIENT);
+        world.declare(GroupType.KEY_SHARED, 1, PATIENT);
         failing("w");
         world.publish(1, "k");
         long first = world.now;
@@ -199,7 +195,7 @@ class RetryForTest {
 
     @ParameterizedTest
     @EnumSource(names = {"SHARED", "KEY_SHARED"})
-    void aJobThatEndsConnectionsBacksOffToTenMinutes(SubscriptionType type) {
+    void aJobThatEndsConnectionsBacksOffToTenMinutes(GroupType type) {
         assumeFalse(world instanceof StreamCluster, "the rule is the same");
         long hour = 3_600_000;
         world.declare(type, 1, PATIENT.with(GroupOption.RETRY_FOR, hour));
@@ -227,9 +223,7 @@ class RetryForTest {
     @Test
     void oneLostConnectionInAnOutageDoesNotLengthenTheBackOff() {
         world.declare(
-                SubscriptionType.KEY_SHARED,
-                1,
-                PATIENT.with(GroupOption.RETRY_FOR, OptionType.FOREVER));
+                GroupType.KEY_SHARED, 1, PATIENT.with(GroupOption.RETRY_FOR, OptionType.FOREVER));
         StreamClient worker = failing("w");
         world.publish(1, "k");
         world.pass(RETRY_FOR);
@@ -246,7 +240,7 @@ class RetryForTest {
 
     @Test
     void aFailingJobStillExpiresAsItsPublisherHasAsked() {
-        world.declare(SubscriptionType.KEY_SHARED, 1, PATIENT);
+        world.declare(GroupType.KEY_SHARED, 1, PATIENT);
         StreamClient worker =
                 world.worker("w", 1).work(job -> job.sequence() == 0 ? Answer.REJECT : Answer.ACK);
         world.connect("device", 1, 0).publish("orders/k", world.next("k"), 1, 5);
@@ -263,7 +257,7 @@ class RetryForTest {
     @Test
     void aJobThatWasFailingUnderAnEarlierReleaseCountsFromItsLatestFailure() {
         assumeFalse(world instanceof StreamCluster, "its logs are not at hand");
-        world.declare(SubscriptionType.KEY_SHARED, 1, PATIENT);
+        world.declare(GroupType.KEY_SHARED, 1, PATIENT);
         StreamClient worker = world.worker("w", 1);
         world.publish(1, "k");
         long failed = world.now;

@@ -13,12 +13,12 @@ import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.GateOptions;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -393,8 +393,8 @@ class SlotMoveTest {
         return StreamWorld.stream(
                         2,
                         Retention.FOREVER,
-                        StreamWorld.subscription(
-                                "billing", SubscriptionType.KEY_SHARED, StreamWorld.policy(0, 0)))
+                        StreamWorld.group(
+                                "billing", GroupType.KEY_SHARED, StreamWorld.policy(0, 0)))
                 .with(SlotMap.NONE);
     }
 

@@ -2,7 +2,7 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.mqtt.UserProperty;
 import java.util.List;
 import java.util.Objects;
@@ -19,7 +19,7 @@ class StandaloneLeaseTest extends LeaseContract<StreamWorld> {
 
     @ParameterizedTest
     @EnumSource
-    void aJobGoesOnThroughTwoCrashes(SubscriptionType type) {
+    void aJobGoesOnThroughTwoCrashes(GroupType type) {
         declare(type);
         LeaseClient worker = busyWorker();
         for (int i = 0; i < 2; i++) {
@@ -34,7 +34,7 @@ class StandaloneLeaseTest extends LeaseContract<StreamWorld> {
 
     @Test
     void theResultsThatACrashHasLostAreRepeatedAndTheJobsAreNot() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         LeaseClient worker = worker("a", 2);
         world.publish(4, "k", "m");
         worker.finishAll();
@@ -55,7 +55,7 @@ class StandaloneLeaseTest extends LeaseContract<StreamWorld> {
 
     @Test
     void aClaimShowsThatTheEarlierJobsOfItsKeyAreFinished() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         LeaseClient dead = busyWorker();
         LeaseClient other = worker("b", 1);
         dead.leaving = true;
@@ -74,7 +74,7 @@ class StandaloneLeaseTest extends LeaseContract<StreamWorld> {
 
     @Test
     void aLateResultAfterACrashDoesNotTakeTheJobFromItsNextWorker() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         LeaseClient late = busyWorker();
         LeaseClient next = worker("b", 1);
         late.cut();
@@ -100,7 +100,7 @@ class StandaloneLeaseTest extends LeaseContract<StreamWorld> {
     @ValueSource(
             strings = {"", "heartbeat", "heartbeat 1", "heartbeat -9", "heartbeat 99\nrunning a"})
     void aMalformedHeartbeatIsRefusedAndChangesNothing(String heartbeat) {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         LeaseClient worker = busyWorker();
         StreamClient connection = Objects.requireNonNull(worker.connection);
         connection.publish("$SYS/settle/heartbeat", heartbeat, 1, -1);
@@ -111,7 +111,7 @@ class StandaloneLeaseTest extends LeaseContract<StreamWorld> {
 
     @Test
     void aClaimOfJobsThatNeverExistedIsRefused() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         LeaseClient worker = busyWorker();
         worker.cut();
         StreamClient.Seen job = worker.seen.getFirst();
@@ -125,7 +125,7 @@ class StandaloneLeaseTest extends LeaseContract<StreamWorld> {
 
     @Test
     void aWorkerThatNeverClaimsIsDisconnected() {
-        declare(SubscriptionType.KEY_SHARED);
+        declare(GroupType.KEY_SHARED);
         world.connectProperties = List.of(new UserProperty("rotamq-lease", "0123456789abcdef"));
         StreamClient silent = world.worker("a", 1);
         world.publish(1, "k");

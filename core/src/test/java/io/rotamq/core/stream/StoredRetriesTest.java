@@ -7,8 +7,8 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.log.RowTable;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +29,7 @@ class StoredRetriesTest {
 
     @ParameterizedTest
     @EnumSource
-    void holdsThroughCrashesWithItsAttemptsAndItsOrder(SubscriptionType type) {
+    void holdsThroughCrashesWithItsAttemptsAndItsOrder(GroupType type) {
         world.declare(type, 1);
         long asked = delayFirstJob("retry 20s");
         world.publish(1, "k", "other");
@@ -58,9 +58,7 @@ class StoredRetriesTest {
     @Test
     void aBackOffHoldsThroughAnElectionOrACrashRightAfterIt() {
         world.declare(
-                SubscriptionType.SHARED,
-                1,
-                GroupOptions.DURABLE.with(GroupOption.RETRY_DELAY, 15_000L));
+                GroupType.SHARED, 1, GroupOptions.DURABLE.with(GroupOption.RETRY_DELAY, 15_000L));
         long asked = delayFirstJob("retry");
         if (world instanceof StreamCluster cluster) {
             List.of("n2", "n3", "n1")
@@ -83,9 +81,9 @@ class StoredRetriesTest {
 
     @Test
     void holdsThroughAChangeOfTypeButNotThroughASeek() {
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         delayFirstJob("retry 4h");
-        world.declare(SubscriptionType.KEY_SHARED, 1);
+        world.declare(GroupType.KEY_SHARED, 1);
         StreamClient next = world.worker("next");
         world.pass(2_000);
         assertThat(next.seen).isEmpty();
@@ -99,7 +97,7 @@ class StoredRetriesTest {
 
     @Test
     void goesWithItsGroup() {
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         delayFirstJob("return 4h");
         assertThat(rows()).isEqualTo(world instanceof StreamCluster ? 0 : 1);
 
@@ -112,7 +110,7 @@ class StoredRetriesTest {
 
     @Test
     void isNotShortenedBySettingTheClockForward() {
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         delayFirstJob("retry 10s");
         StreamClient next = world.worker("next");
 
@@ -128,7 +126,7 @@ class StoredRetriesTest {
     @Tag("full")
     @ParameterizedTest
     @EnumSource(names = {"SHARED", "KEY_SHARED"})
-    void manyDelayedJobsHoldUpNoOther(SubscriptionType type) {
+    void manyDelayedJobsHoldUpNoOther(GroupType type) {
         assumeFalse(world instanceof StreamCluster, "the dispatcher is the same");
         int many = 60_000;
         world.declare(type, 1);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.StreamClient.Seen;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Retention;
-import io.rotamq.core.stream.model.SubscriptionType;
 import org.junit.jupiter.api.Test;
 
 /** Expiry and retention in a stream whose clock was wrong, or is set forward. */
@@ -20,8 +20,7 @@ class StreamClockTest {
                 StreamWorld.stream(
                         1,
                         retention,
-                        StreamWorld.subscription(
-                                "billing", SubscriptionType.FAILOVER, GroupOptions.DEFAULTS)));
+                        StreamWorld.group("billing", GroupType.FAILOVER, GroupOptions.DEFAULTS)));
     }
 
     private void publishADayAhead() {

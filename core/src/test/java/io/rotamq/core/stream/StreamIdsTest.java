@@ -3,8 +3,8 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.stream.log.StreamIds;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.progress.PartitionProgress;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ class StreamIdsTest {
     @ValueSource(booleans = {false, true})
     void newJobsGetANewIdAfterEachStartAndStoredOnesKeepTheirs(boolean cluster) {
         StreamWorld world = cluster ? new StreamCluster() : new StreamWorld();
-        world.declare(SubscriptionType.FAILOVER, 1);
+        world.declare(GroupType.FAILOVER, 1);
         List<String> ids = new ArrayList<>();
         for (int start = 0; start < 3; start++) {
             world.publish(2, "a");

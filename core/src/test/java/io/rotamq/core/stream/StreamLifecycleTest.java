@@ -6,13 +6,13 @@ import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupStatus;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,7 @@ class StreamLifecycleTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void acknowledgesAPublishOnlyAfterItsAppend(int qos) {
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         StreamClient publisher = world.connect("p", 1, 3_600);
         world.settle();
         publisher.publish("orders/k", "k:0", qos, -1);
@@ -47,7 +47,7 @@ class StreamLifecycleTest {
 
     @Test
     void refusesPublishesThatItCannotStoreAndKeepsDelivering() {
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         world.publish(1, "k");
         StreamClient publisher = world.connect("p", 1, 0);
         world.store.setFreeBytes(0);
@@ -68,7 +68,7 @@ class StreamLifecycleTest {
     void theBacklogOfAGroupComesBeforeItsStream() {
         StreamClient a = world.worker("a", 2);
         world.publish(10, "k");
-        world.declare(SubscriptionType.KEY_SHARED, 1);
+        world.declare(GroupType.KEY_SHARED, 1);
         world.publish(10, "k");
         a.work(seen -> seen.sequence() < 9 ? StreamClient.Answer.ACK : StreamClient.Answer.NONE);
         world.pass(1_000);
@@ -109,13 +109,13 @@ class StreamLifecycleTest {
     }
 
     @Test
-    void storesAnAgeAsTheTimeItMeantWhenTheSubscriptionWasCreated() {
-        SubscriptionDefinition declared =
-                new SubscriptionDefinition(
+    void storesAnAgeAsTheTimeItMeantWhenTheGroupWasCreated() {
+        GroupDefinition declared =
+                new GroupDefinition(
                         0,
                         "billing",
                         StreamWorld.filter("orders/#"),
-                        SubscriptionType.SHARED,
+                        GroupType.SHARED,
                         Position.parse("1h").orElseThrow(),
                         GroupOptions.DEFAULTS,
                         false);
@@ -132,7 +132,7 @@ class StreamLifecycleTest {
 
     @Test
     void anAcknowledgementFromBeforeASeekDoesNotCount() {
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         StreamClient a = world.worker("a", 1);
         world.publish(2, "k");
         world.seek(Position.EARLIEST);
@@ -142,8 +142,8 @@ class StreamLifecycleTest {
 
     @Test
     void staysPausedAcrossARestart() {
-        SubscriptionDefinition billing =
-                StreamWorld.subscription("billing", SubscriptionType.SHARED, GroupOptions.DEFAULTS);
+        GroupDefinition billing =
+                StreamWorld.group("billing", GroupType.SHARED, GroupOptions.DEFAULTS);
         world.declare(StreamWorld.stream(1, Retention.FOREVER, billing.withPaused(true)));
         List<StreamDefinition> declared = world.node.streams().catalog().streams();
         world.publish(3, "k");
@@ -161,17 +161,17 @@ class StreamLifecycleTest {
 
     @Test
     void aChangeOfTypeLosesNothing() {
-        world.declare(SubscriptionType.KEY_SHARED, 1);
+        world.declare(GroupType.KEY_SHARED, 1);
         StreamClient a = world.worker("a", 10);
         world.publish(3, "k");
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
 
         assertThat(a.payloads()).containsExactly("k:0", "k:0", "k:1", "k:2");
     }
 
     @Test
-    void subscriptionsAndOrdinarySubscribersReadIndependently() {
-        world.declare(SubscriptionType.SHARED, 2);
+    void groupsAndOrdinarySubscribersReadIndependently() {
+        world.declare(GroupType.SHARED, 2);
         StreamClient narrow = world.connect("narrow", 10, 0).work();
         narrow.subscribe("$share/billing/orders/k1", 1, "subscription-type", "exclusive");
         StreamClient live = world.connect("live", 10, 0).work();
@@ -180,14 +180,14 @@ class StreamLifecycleTest {
 
         assertThat(narrow.seen).extracting(Seen::key).hasSize(100).containsOnly("k1");
         assertThat(live.seen).hasSize(500);
-        assertThat(world.streamStatus().subscriptions())
-                .extracting(SubscriptionStatus::lag)
+        assertThat(world.streamStatus().groups())
+                .extracting(GroupStatus::lag)
                 .containsExactly(500L, 0L);
     }
 
     @Test
     void aDeletedStreamLeavesAnOrdinaryGroup() {
-        world.declare(SubscriptionType.SHARED, 2, GroupOptions.DEFAULTS);
+        world.declare(GroupType.SHARED, 2, GroupOptions.DEFAULTS);
         StreamClient a = world.worker("a", 1);
         world.publish(3, "k");
         world.change(catalog -> catalog.without(StreamWorld.STREAM));
@@ -198,7 +198,7 @@ class StreamLifecycleTest {
 
     @Test
     void aDeletionThatACrashInterruptedIsFinished() throws StreamException {
-        world.declare(SubscriptionType.SHARED, 2, GroupOptions.DEFAULTS);
+        world.declare(GroupType.SHARED, 2, GroupOptions.DEFAULTS);
         world.publish(3, "k");
         world.node
                 .streams()
@@ -224,11 +224,11 @@ class StreamLifecycleTest {
     })
     void refusesASubscribeWithItsReason(
             String group, int qos, String name, String value, String reason) {
-        world.declare(SubscriptionType.KEY_SHARED, 1);
+        world.declare(GroupType.KEY_SHARED, 1);
         StreamClient a = world.connect("a", 1, 0);
         a.subscribe("$share/" + group, qos, name, value);
 
-        assertThat(world.streamStatus().subscriptions()).hasSize(1);
+        assertThat(world.streamStatus().groups()).hasSize(1);
         assertThat(a.granted().isError()).isTrue();
         assertThat(a.subacks.getLast().details().reasonString()).contains(reason);
     }
@@ -247,7 +247,7 @@ class StreamLifecycleTest {
 
     @Test
     void aTypeWithAStartIsRefusedWhereNoStreamCouldHaveIt() {
-        world.declare(SubscriptionType.KEY_SHARED, 1);
+        world.declare(GroupType.KEY_SHARED, 1);
         StreamClient a = world.connect("a", 1, 0);
         a.subscribe("$share/new/other", 1, "subscription-type", "shared", "start", "earliest");
 

@@ -7,9 +7,9 @@ import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.MemoryLog;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Retention;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.UserProperty;
 import java.util.Arrays;
@@ -22,7 +22,7 @@ class StreamRedeliveryTest {
 
     @Test
     void aRejectedMessageHoldsOnlyItsKeyAndBacksOff() {
-        world.declare(SubscriptionType.KEY_SHARED, 1);
+        world.declare(GroupType.KEY_SHARED, 1);
         StreamClient a =
                 world.worker("a", 10)
                         .work(
@@ -48,7 +48,7 @@ class StreamRedeliveryTest {
 
     @ParameterizedTest
     @EnumSource
-    void onlyThePoisonMessageBecomesADeadLetter(SubscriptionType type) {
+    void onlyThePoisonMessageBecomesADeadLetter(GroupType type) {
         world.declare(type, 1);
         StreamClient a =
                 world.worker("a", 4)
@@ -74,7 +74,7 @@ class StreamRedeliveryTest {
 
     @Test
     void aNegativeAcknowledgementDiscardsByDefault() {
-        world.declare(SubscriptionType.SHARED, 1, GroupOptions.DEFAULTS);
+        world.declare(GroupType.SHARED, 1, GroupOptions.DEFAULTS);
         StreamClient a = world.worker("a", 4).work(_ -> Answer.REJECT);
         world.publish(3, "k");
         world.pass(1_000);
@@ -85,7 +85,7 @@ class StreamRedeliveryTest {
 
     @Test
     void aLateAcknowledgementOfAJobThatWasSentAgainIsIgnored() {
-        world.declare(SubscriptionType.KEY_SHARED, 1);
+        world.declare(GroupType.KEY_SHARED, 1);
         StreamClient a =
                 world.worker("a", 10)
                         .work(seen -> seen.payload().equals("k:0") ? Answer.NONE : Answer.ACK);
@@ -93,7 +93,7 @@ class StreamRedeliveryTest {
         world.pass(5_500);
         a.answer(a.unanswered.getFirst(), true);
 
-        assertThat(world.status().count(SubscriptionCounter.LATE_ACKS)).isEqualTo(1);
+        assertThat(world.status().count(GroupCounter.LATE_ACKS)).isEqualTo(1);
         assertThat(a.payloads()).doesNotContain("k:1");
         assertThat(a.work().payloads())
                 .filteredOn(each -> each.startsWith("k"))
@@ -102,20 +102,20 @@ class StreamRedeliveryTest {
 
     @ParameterizedTest
     @EnumSource(names = {"FAILOVER", "KEY_SHARED", "SHARED"})
-    void theWorkOfASilentWorkerMoves(SubscriptionType type) {
+    void theWorkOfASilentWorkerMoves(GroupType type) {
         world.declare(type, 1);
         StreamClient silent = world.worker("a", 10);
         StreamClient b = world.worker("b");
         world.publish(2, StreamWorld.keys(20));
         world.pass(5_500);
 
-        assertThat(silent.isClosed()).isEqualTo(type != SubscriptionType.SHARED);
+        assertThat(silent.isClosed()).isEqualTo(type != GroupType.SHARED);
         assertThat(b.payloads()).hasSize(40).doesNotHaveDuplicates();
     }
 
     @Test
     void messagesThatTimeOutEverywhereAreDeadLetteredOnce() {
-        world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(1_000, 3));
+        world.declare(GroupType.SHARED, 1, StreamWorld.policy(1_000, 3));
         world.publish(100, "k");
         StreamClient[] workers = new StreamClient[12];
         for (int second = 0; second < 300 && world.status().lag() > 0; second++) {
@@ -137,7 +137,7 @@ class StreamRedeliveryTest {
 
     @Test
     void attemptsSurviveRestartsAndSparePrefetchedMessages() {
-        world.declare(SubscriptionType.FAILOVER, 1, StreamWorld.policy(0, 3));
+        world.declare(GroupType.FAILOVER, 1, StreamWorld.policy(0, 3));
         world.publish(20, "k");
         for (int attempt = 1; attempt <= 3; attempt++) {
             StreamClient a =
@@ -163,7 +163,7 @@ class StreamRedeliveryTest {
 
     @Test
     void aMessageStaysUntilItsDeadLetterIsStored() {
-        world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(0, 1));
+        world.declare(GroupType.SHARED, 1, StreamWorld.policy(0, 1));
         world.publish(1, "k");
         MemoryLog letters =
                 world.logs.get(
@@ -186,15 +186,13 @@ class StreamRedeliveryTest {
     }
 
     @Test
-    void deadLettersGoBackOnceAndOnlyToTheirSubscription() {
+    void deadLettersGoBackOnceAndOnlyToTheirGroup() {
         world.declare(
                 StreamWorld.stream(
                         2,
                         Retention.FOREVER,
-                        StreamWorld.subscription(
-                                "billing", SubscriptionType.SHARED, StreamWorld.policy(0, 1)),
-                        StreamWorld.subscription(
-                                "audit", SubscriptionType.SHARED, StreamWorld.policy(0, 1))));
+                        StreamWorld.group("billing", GroupType.SHARED, StreamWorld.policy(0, 1)),
+                        StreamWorld.group("audit", GroupType.SHARED, StreamWorld.policy(0, 1))));
         StreamClient audit = world.connect("audit", 10, 0).work(_ -> Answer.REJECT);
         audit.subscribe("$share/audit/orders/#", 1);
         StreamClient billing = world.worker("a", 10).work(_ -> Answer.REJECT);
@@ -225,7 +223,7 @@ class StreamRedeliveryTest {
 
     @Test
     void afterACrashOnlyTheUnacknowledgedMessagesReturn() {
-        world.declare(SubscriptionType.SHARED, 1, StreamWorld.policy(0, 0));
+        world.declare(GroupType.SHARED, 1, StreamWorld.policy(0, 0));
         world.worker("a", 32).work(seen -> seen.sequence() % 3 == 0 ? Answer.REJECT : Answer.ACK);
         world.publish(10_000, "k");
         world.pass(200);

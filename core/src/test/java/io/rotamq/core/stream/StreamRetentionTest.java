@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.StreamClient.Seen;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,17 +16,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 class StreamRetentionTest {
     private final StreamWorld world = new StreamWorld(2, 0);
 
-    private void declare(SubscriptionType type, Retention retention) {
+    private void declare(GroupType type, Retention retention) {
         world.declare(
                 StreamWorld.stream(
-                        4,
-                        retention,
-                        StreamWorld.subscription("billing", type, GroupOptions.DEFAULTS)));
+                        4, retention, StreamWorld.group("billing", type, GroupOptions.DEFAULTS)));
     }
 
     @ParameterizedTest
     @EnumSource
-    void countsTheUnacknowledgedMessagesThatItRemoves(SubscriptionType type) {
+    void countsTheUnacknowledgedMessagesThatItRemoves(GroupType type) {
         declare(type, new Retention(0, 0, 100, false));
         StreamClient stalled = world.worker("a", 5);
         world.publish(300, "k");
@@ -44,7 +42,7 @@ class StreamRetentionTest {
 
     @Test
     void removesByAgeAcrossARestartAndReusesNoOffset() {
-        declare(SubscriptionType.SHARED, new Retention(10_000, 0, 0, false));
+        declare(GroupType.SHARED, new Retention(10_000, 0, 0, false));
         world.publish(777, "k");
         world.pass(6_000);
         world.publish(5, "k");
@@ -61,7 +59,7 @@ class StreamRetentionTest {
 
     @Test
     void keepsTheBytesOfAllPartitionsJustWithinTheLimit() {
-        declare(SubscriptionType.SHARED, new Retention(0, 20_000, 0, false));
+        declare(GroupType.SHARED, new Retention(0, 20_000, 0, false));
         world.publish(1_000, "hot");
         world.crash();
         world.publish(3, StreamWorld.keys(50));
@@ -79,12 +77,12 @@ class StreamRetentionTest {
     }
 
     @Test
-    void keepsAMessageUntilEverySubscriptionHasAcknowledgedIt() {
+    void keepsAMessageUntilEveryGroupHasAcknowledgedIt() {
         Retention retention = new Retention(0, 0, 0, true);
         world.declare(StreamWorld.stream(4, retention));
         world.publish(10, "k");
         world.pass(2_000);
-        declare(SubscriptionType.SHARED, retention);
+        declare(GroupType.SHARED, retention);
         StreamClient audit = world.connect("audit", 10, 0);
         audit.subscribe("$share/audit/orders/#", 1, "subscription-type", "shared");
         world.worker("a");
@@ -100,7 +98,7 @@ class StreamRetentionTest {
 
     @ParameterizedTest
     @EnumSource
-    void anExpiredMessageIsCountedAndFreesItsKey(SubscriptionType type) {
+    void anExpiredMessageIsCountedAndFreesItsKey(GroupType type) {
         declare(type, Retention.FOREVER);
         StreamClient stalled = world.worker("a", 1);
         StreamClient publisher = world.connect("p", 1, 0);
@@ -118,7 +116,7 @@ class StreamRetentionTest {
 
     @Test
     void refusedMessagesDoNotCountTowardsTheByteLimit() {
-        declare(SubscriptionType.SHARED, new Retention(0, 20_000, 0, false));
+        declare(GroupType.SHARED, new Retention(0, 20_000, 0, false));
         world.publish(10, "k");
         StreamClient publisher = world.connect("p", 1, 0);
         world.logs.values().forEach(log -> log.fail("full"));

@@ -3,8 +3,8 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.stream.StreamClient.Seen;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,7 +28,7 @@ class StreamSimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    void losesNothingAndKeepsOrder(SubscriptionType type) {
+    void losesNothingAndKeepsOrder(GroupType type) {
         Integer only = Integer.getInteger("stream.seed");
         for (int seed : only == null ? IntStream.range(0, SEEDS).toArray() : new int[] {only}) {
             try {
@@ -42,7 +42,7 @@ class StreamSimulationTest {
     private static final class Run {
         private static final long TIMEOUT = 1_500;
 
-        private final SubscriptionType type;
+        private final GroupType type;
         private final Random random;
         private final StreamWorld world;
         private final int shards;
@@ -64,7 +64,7 @@ class StreamSimulationTest {
         private final Set<String> finished = new HashSet<>();
         private int step;
 
-        Run(SubscriptionType type, int seed) {
+        Run(GroupType type, int seed) {
             this.type = type;
             random = new Random(seed * 0x9E3779B97F4A7C15L);
             shards = 1 + random.nextInt(3);
@@ -81,7 +81,7 @@ class StreamSimulationTest {
                     StreamWorld.policy(timeouts ? TIMEOUT : 0, random.nextBoolean() ? 3 : 0));
             for (int i = 0; i < 2_000; i++) {
                 act(random.nextInt(1_000));
-                if (type == SubscriptionType.KEY_SHARED && random.nextInt(300) == 0) {
+                if (type == GroupType.KEY_SHARED && random.nextInt(300) == 0) {
                     world.switchAffinity();
                 }
             }
@@ -199,7 +199,7 @@ class StreamSimulationTest {
                             .equals(seen.payload()),
                     "an offset was reused",
                     seen);
-            if (type == SubscriptionType.KEY_SHARED) {
+            if (type == GroupType.KEY_SHARED) {
                 require(
                         latestOfKey.merge(seen.key(), seen.sequence(), Math::max)
                                 == seen.sequence(),
@@ -247,17 +247,14 @@ class StreamSimulationTest {
                             "lost",
                             payload);
                     String before =
-                            previous.put(
-                                    type == SubscriptionType.KEY_SHARED ? record.key() : "",
-                                    payload);
+                            previous.put(type == GroupType.KEY_SHARED ? record.key() : "", payload);
                     Map<String, Integer> ends =
-                            type == SubscriptionType.KEY_SHARED
-                                            && !dead.contains(String.valueOf(before))
+                            type == GroupType.KEY_SHARED && !dead.contains(String.valueOf(before))
                                     ? acknowledged
                                     : delivered;
                     require(
                             before == null
-                                    || type == SubscriptionType.SHARED
+                                    || type == GroupType.SHARED
                                     || ends.getOrDefault(before, step)
                                             < delivered.getOrDefault(payload, -1),
                             "overtook " + before,

@@ -28,6 +28,9 @@ import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GateOptions;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupStatus;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
@@ -35,9 +38,6 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.parking.ParkingPolicy;
 import io.rotamq.core.stream.purge.LetterOrigin;
 import io.rotamq.core.stream.purge.PurgeReply;
@@ -211,8 +211,8 @@ class StreamWorld {
     }
 
     /** Gives a {@code key_shared} group the affinity {@code none} on every second seed. */
-    static GroupOptions withAffinity(GroupOptions policy, SubscriptionType type, int seed) {
-        boolean none = type == SubscriptionType.KEY_SHARED && Integer.bitCount(seed) % 2 == 1;
+    static GroupOptions withAffinity(GroupOptions policy, GroupType type, int seed) {
+        boolean none = type == GroupType.KEY_SHARED && Integer.bitCount(seed) % 2 == 1;
         return policy.with(GroupOption.AFFINITY, none ? KeyAffinity.NONE : KeyAffinity.HASH);
     }
 
@@ -227,21 +227,19 @@ class StreamWorld {
 
     private static Catalog withOtherAffinity(Catalog catalog) throws StreamException {
         StreamDefinition stream = catalog.get(STREAM);
-        SubscriptionDefinition old = stream.subscriptions().getFirst();
+        GroupDefinition old = stream.groups().getFirst();
         KeyAffinity other = old.usesAnyFreeWorker() ? KeyAffinity.HASH : KeyAffinity.NONE;
         return catalog.with(
                 stream.with(old.withOptions(old.options().with(GroupOption.AFFINITY, other))));
     }
 
-    static SubscriptionDefinition subscription(
-            String share, SubscriptionType type, GroupOptions policy) {
-        return new SubscriptionDefinition(
+    static GroupDefinition group(String share, GroupType type, GroupOptions policy) {
+        return new GroupDefinition(
                 0, share, filter("orders/#"), type, Position.EARLIEST, policy, false);
     }
 
     /** In a cluster it is spread over three slots, so that a test has leaders on each node. */
-    static StreamDefinition stream(
-            int partitions, Retention retention, SubscriptionDefinition... subscriptions) {
+    static StreamDefinition stream(int partitions, Retention retention, GroupDefinition... groups) {
         return new StreamDefinition(
                         0,
                         STREAM,
@@ -250,18 +248,18 @@ class StreamWorld {
                         new RoutingKey.TopicLevel(2),
                         retention,
                         true,
-                        List.of(subscriptions),
+                        List.of(groups),
                         GateOptions.NONE,
                         SlotMap.NONE)
                 .with(new SlotMap(Math.min(partitions, 3), List.of()));
     }
 
-    void declare(SubscriptionType type, int partitions) {
+    void declare(GroupType type, int partitions) {
         declare(type, partitions, policy(5_000, 5));
     }
 
-    void declare(SubscriptionType type, int partitions, GroupOptions policy) {
-        declare(stream(partitions, Retention.FOREVER, subscription("billing", type, policy)));
+    void declare(GroupType type, int partitions, GroupOptions policy) {
+        declare(stream(partitions, Retention.FOREVER, group("billing", type, policy)));
     }
 
     void declare(StreamDefinition stream) {
@@ -330,8 +328,8 @@ class StreamWorld {
         return call(then -> node.streams().status(STREAM, then));
     }
 
-    SubscriptionStatus status() {
-        return streamStatus().subscriptions().getFirst();
+    GroupStatus status() {
+        return streamStatus().groups().getFirst();
     }
 
     /** All retained records. One read ends once it has a page's bytes. */

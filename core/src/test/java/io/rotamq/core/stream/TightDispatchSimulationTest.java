@@ -8,7 +8,7 @@ import io.rotamq.core.port.MemoryLog.ColdTier;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.memory.DispatchBudget;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +43,7 @@ class TightDispatchSimulationTest {
         DispatchBudget budget = new DispatchBudget(8 << (10 + random.nextInt(6)));
         world.node.streams().parking().budget(budget);
         world.declare(
-                SubscriptionType.KEY_SHARED,
+                GroupType.KEY_SHARED,
                 1 + random.nextInt(3),
                 StreamWorld.policy(0, 0)
                         .with(GroupOption.RETRY_DELAY, random.nextBoolean() ? 100L : 1_200L)

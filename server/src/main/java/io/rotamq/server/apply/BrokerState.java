@@ -9,9 +9,9 @@ import io.rotamq.config.sharing.OptionSettings;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -54,7 +54,7 @@ public final class BrokerState {
      * @param namesWithJobs its share name with each filter under which it has unfinished jobs
      */
     record Group(
-            SubscriptionDefinition subscription,
+            GroupDefinition definition,
             String stream,
             String reads,
             long unfinished,
@@ -118,17 +118,17 @@ public final class BrokerState {
             Stream<String> keys =
                     Stream.concat(
                             Stream.of("share", "filter", DeclaredGroup.TYPE),
-                            GroupOption.OF_SUBSCRIPTIONS.stream().map(GroupOption::key));
-            SubscriptionDefinition subscription =
-                    StreamOptions.subscription(Map.of(), fields(each, keys))
+                            GroupOption.OF_DURABLE_GROUPS.stream().map(GroupOption::key));
+            GroupDefinition group =
+                    StreamOptions.group(Map.of(), fields(each, keys))
                             .withPaused(each.path("paused").asBoolean(false));
-            stream = stream.with(subscription);
+            stream = stream.with(group);
             boolean counted = each.path("cursors").size() == stream.partitions();
             long unfinished = counted ? each.path("lag").asLong(0) : -1;
             groups.put(
-                    subscription.group(),
+                    group.group(),
                     new Group(
-                            subscription,
+                            group,
                             stream.name(),
                             stream.name(),
                             unfinished,
@@ -137,10 +137,10 @@ public final class BrokerState {
                                     .valueStream()
                                     .map(JsonNode::asString)
                                     .collect(Collectors.toSet()),
-                            unfinished == 0 ? List.of() : List.of(subscription.group()),
+                            unfinished == 0 ? List.of() : List.of(group.group()),
                             !each.path("consumers").isEmpty()));
             for (JsonNode later : each.path("later-streams")) {
-                laterNames.put(later.path("name").asString(), name(subscription.share(), later));
+                laterNames.put(later.path("name").asString(), name(group.share(), later));
             }
         }
         streams.put(stream.name(), stream);
@@ -191,12 +191,12 @@ public final class BrokerState {
     /** Moves a group into the last of the streams that are reserved for it, as the broker will. */
     private void finishChange(Group old, JsonNode change, List<String> reserved)
             throws StreamException {
-        SubscriptionDefinition next =
-                StreamOptions.subscription(
-                                StreamOptions.describe(old.subscription()),
+        GroupDefinition next =
+                StreamOptions.group(
+                                StreamOptions.describe(old.definition()),
                                 fields(change, Stream.of("filter", DeclaredGroup.TYPE)))
                         .withoutUnusedAffinity()
-                        .withPaused(old.subscription().paused());
+                        .withPaused(old.definition().paused());
         String name = change.path("stream").asString();
         StreamDefinition left = Objects.requireNonNull(streams.get(old.reads()));
         // It gets the retention and the gate of the former stream when the change ends.
@@ -205,7 +205,7 @@ public final class BrokerState {
         retention.forEachEntry((key, value) -> fields.put("retention." + key, value.asString("")));
         streams.keySet().removeAll(reserved);
         streams.put(name, StreamOptions.stream(Map.of(), fields).with(left.gate()).with(next));
-        StreamDefinition rest = left.without(old.subscription().group());
+        StreamDefinition rest = left.without(old.definition().group());
         streams.compute(rest.name(), (_, _) -> endsWithItsGroups(rest) ? null : rest);
 
         long unfinished = old.unfinished();
@@ -246,7 +246,7 @@ public final class BrokerState {
                 stream.retention().untilAcknowledged()
                         && !stream.clientSubscriptions()
                         && !isConfigured(view);
-        return stream.subscriptions().isEmpty() && (ofChange || ofJobs);
+        return stream.groups().isEmpty() && (ofChange || ofJobs);
     }
 
     public Catalog catalog() {

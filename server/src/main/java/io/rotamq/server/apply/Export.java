@@ -8,10 +8,10 @@ import io.rotamq.config.settings.StreamOption;
 import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.stream.change.RetiredStreams;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -33,9 +33,8 @@ record Export(BrokerState state, List<AclRule> acl) {
         state.groups().stream()
                 .filter(each -> !each.configured())
                 .sorted(
-                        Comparator.comparing(
-                                        (BrokerState.Group each) -> each.subscription().share())
-                                .thenComparing(each -> each.subscription().filter().toString()))
+                        Comparator.comparing((BrokerState.Group each) -> each.definition().share())
+                                .thenComparing(each -> each.definition().filter().toString()))
                 .forEach(each -> groups.add(group(each, catalog)));
         yaml.append(groups.isEmpty() ? "groups: []\n" : "");
         section("groups", groups, yaml);
@@ -56,47 +55,44 @@ record Export(BrokerState state, List<AclRule> acl) {
         }
         boolean untouched =
                 stream.retention().equals(Retention.FOREVER) || RetiredStreams.isRetired(stream);
-        return !StreamFields.isTheBrokers(stream)
-                || !untouched
-                || !stream.subscriptions().isEmpty();
+        return !StreamFields.isTheBrokers(stream) || !untouched || !stream.groups().isEmpty();
     }
 
     private Map<String, ?> group(BrokerState.Group group, Catalog catalog) {
-        SubscriptionDefinition subscription = group.subscription().withoutUnusedAffinity();
+        GroupDefinition definition = group.definition().withoutUnusedAffinity();
         StreamDefinition stream = catalog.find(group.stream()).orElseThrow();
         boolean own = !state.isConfigured(stream.name()) && StreamFields.isOwnedByItsGroup(stream);
         Map<String, String> fields = new LinkedHashMap<>();
-        fields.put("name", subscription.share());
-        fields.put("filter", subscription.filter().toString());
+        fields.put("name", definition.share());
+        fields.put("filter", definition.filter().toString());
         // Otherwise a new group might be given one of the other streams.
-        if (!own || catalog.allCovering(subscription.filter()).size() > 1 || hasNamesake(group)) {
+        if (!own || catalog.allCovering(definition.filter()).size() > 1 || hasNamesake(group)) {
             fields.put("stream", stream.name());
         }
-        Map<String, String> ofStream = own ? ofStream(stream, subscription.type()) : Map.of();
+        Map<String, String> ofStream = own ? ofStream(stream, definition.type()) : Map.of();
         fields.putAll(
                 withoutDefaults(
-                        ofStream,
-                        DeclaredGroup.texts(subscription.type(), subscription.options())));
-        if (!own && stream.defaultType() != SubscriptionType.SHARED) {
-            fields.putIfAbsent(DeclaredGroup.TYPE, subscription.type().label());
+                        ofStream, DeclaredGroup.texts(definition.type(), definition.options())));
+        if (!own && stream.defaultType() != GroupType.SHARED) {
+            fields.putIfAbsent(DeclaredGroup.TYPE, definition.type().label());
         }
-        Map<String, String> admission = state.admission(subscription.group());
+        Map<String, String> admission = state.admission(definition.group());
         admission.entrySet().removeAll(BrokerState.defaultAdmission().entrySet());
         fields.putAll(admission);
         return fields;
     }
 
     private boolean hasNamesake(BrokerState.Group group) {
-        String name = group.subscription().share();
+        String name = group.definition().share();
         return state.groups().stream()
-                        .filter(each -> each.subscription().share().equals(name))
+                        .filter(each -> each.definition().share().equals(name))
                         .count()
                 > 1;
     }
 
-    private static Map<String, String> ofStream(StreamDefinition stream, SubscriptionType type) {
+    private static Map<String, String> ofStream(StreamDefinition stream, GroupType type) {
         Map<String, Object> needed = StreamFields.withoutDefaults(stream);
-        if (type == SubscriptionType.KEY_SHARED) {
+        if (type == GroupType.KEY_SHARED) {
             needed.put(StreamOption.KEY.key(), StreamOptions.describe(stream.key()));
         }
         Map<String, String> fields = new LinkedHashMap<>();

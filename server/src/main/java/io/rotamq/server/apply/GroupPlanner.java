@@ -41,7 +41,7 @@ final class GroupPlanner {
                                         each -> each.value().name(), Collectors.counting()));
         Map<String, List<BrokerState.Group>> byName =
                 plan.state().groups().stream()
-                        .collect(Collectors.groupingBy(each -> each.subscription().share()));
+                        .collect(Collectors.groupingBy(each -> each.definition().share()));
         for (Declaration<DeclaredGroup> declared : groups) {
             DeclaredGroup wanted = declared.value();
             Optional.ofNullable(wanted.stream()).ifPresent(namedStreams::add);
@@ -51,9 +51,8 @@ final class GroupPlanner {
                     named.stream()
                             .filter(
                                     each ->
-                                            each.subscription().group().equals(wanted.group())
-                                                    || !listed.contains(
-                                                            each.subscription().group()))
+                                            each.definition().group().equals(wanted.group())
+                                                    || !listed.contains(each.definition().group()))
                             .toList();
             if (candidates.isEmpty()) {
                 missing.add(declared);
@@ -69,14 +68,14 @@ final class GroupPlanner {
             throws ConfigurationException {
         for (BrokerState.Group each : named) {
             if ((alone && named.size() == 1)
-                    || each.subscription().group().equals(declared.value().group())) {
+                    || each.definition().group().equals(declared.value().group())) {
                 return each;
             }
         }
         throw declared.error(
                 "filter: several groups have this name, so each is known by its filter, and the broker has %s; write such a filter, or change or delete that group by a command first"
                         .formatted(
-                                named.stream().map(each -> each.subscription().filter()).toList()));
+                                named.stream().map(each -> each.definition().filter()).toList()));
     }
 
     /** The broker's groups that neither this file nor its configuration file has. */
@@ -84,7 +83,7 @@ final class GroupPlanner {
         Set<SubscriptionFilter> listed =
                 existing.stream().map(Existing::group).collect(Collectors.toSet());
         return plan.state().groups().stream()
-                .filter(each -> !each.configured() && !listed.contains(each.subscription().group()))
+                .filter(each -> !each.configured() && !listed.contains(each.definition().group()))
                 .toList();
     }
 
@@ -99,7 +98,7 @@ final class GroupPlanner {
                         new Existing(
                                 declared,
                                 new BrokerState.Group(
-                                        made.subscription(),
+                                        made.definition(),
                                         stream,
                                         stream,
                                         0,

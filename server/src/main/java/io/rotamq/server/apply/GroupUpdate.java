@@ -7,11 +7,11 @@ import io.rotamq.config.settings.StreamOption;
 import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import io.rotamq.server.stream.conversion.SubscriptionPatch;
+import io.rotamq.server.stream.conversion.GroupPatch;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -44,7 +44,7 @@ final class GroupUpdate {
         }
 
         SubscriptionFilter group() {
-            return present.subscription().group();
+            return present.definition().group();
         }
     }
 
@@ -81,7 +81,7 @@ final class GroupUpdate {
                 .optionsWith(
                         reads
                                 ? streamOf(group).defaultType()
-                                : group.present().subscription().type());
+                                : group.present().definition().type());
     }
 
     private static Map<String, Object> ofStream(Existing group, StreamDefinition stream) {
@@ -230,7 +230,7 @@ final class GroupUpdate {
     private boolean staysIn(BrokerState.Group group, String stream) {
         return plan.catalog()
                 .find(stream)
-                .flatMap(each -> each.subscription(group.subscription().group()))
+                .flatMap(each -> each.group(group.definition().group()))
                 .isPresent();
     }
 
@@ -254,14 +254,13 @@ final class GroupUpdate {
     /** Also adds the present values of these options to {@code present}. */
     private Map<String, @Nullable Object> differentOptions(
             Existing group, Map<String, Object> present) {
-        SubscriptionDefinition subscription = group.present().subscription();
-        if (subscription.type().label().equals(wantedOptions(group).get(DeclaredGroup.TYPE))) {
-            subscription = subscription.withoutUnusedAffinity();
+        GroupDefinition definition = group.present().definition();
+        if (definition.type().label().equals(wantedOptions(group).get(DeclaredGroup.TYPE))) {
+            definition = definition.withoutUnusedAffinity();
         }
-        Map<String, String> before =
-                DeclaredGroup.texts(subscription.type(), subscription.options());
+        Map<String, String> before = DeclaredGroup.texts(definition.type(), definition.options());
         before.putAll(BrokerState.defaultAdmission());
-        before.put(GroupOption.PAUSED.key(), String.valueOf(subscription.paused()));
+        before.put(GroupOption.PAUSED.key(), String.valueOf(definition.paused()));
         Map<String, String> after = new LinkedHashMap<>(before);
         before.putAll(plan.state().admission(group.group()));
         after.putAll(wantedOptions(group));
@@ -307,10 +306,10 @@ final class GroupUpdate {
             throws ConfigurationException {
         try {
             StreamDefinition stream = streamOf(group);
-            SubscriptionDefinition next =
-                    StreamOptions.subscription(
+            GroupDefinition next =
+                    StreamOptions.group(
                             GroupPlanner.query(group.wanted().group()), wantedOptions(group));
-            SubscriptionPatch.refuseUnusedAffinity(next);
+            GroupPatch.refuseUnusedAffinity(next);
             Map<String, Object> fields = StreamFields.of(stream);
             Catalog catalog = plan.catalog().merge(StreamOptions.stream(fields, ofGate));
             stream = catalog.get(stream.name());

@@ -104,7 +104,7 @@ final class Plan {
         }
         EarlierJobsAccess planned = new EarlierJobsAccess(broker, rules);
         for (BrokerState.Group group : state.groups()) {
-            SubscriptionFilter present = group.subscription().group();
+            SubscriptionFilter present = group.definition().group();
             SubscriptionFilter next = moves.getOrDefault(present, present);
             if (!pruned.contains(present) && (rules != null || !next.equals(present))) {
                 planned.check(group, next, "nothing was changed: ");
@@ -129,8 +129,8 @@ final class Plan {
 
     private void checkAgain(BrokerState.Group group, EarlierJobsAccess planned)
             throws AdminClient.Failed {
-        if (moves.containsValue(group.subscription().group())) {
-            planned.check(group, group.subscription().group(), "");
+        if (moves.containsValue(group.definition().group())) {
+            planned.check(group, group.definition().group(), "");
         }
     }
 
@@ -209,7 +209,7 @@ final class Plan {
                                 next.key(),
                                 old.retention(),
                                 false,
-                                next.subscriptions(),
+                                next.groups(),
                                 old.gate(),
                                 next.slots()));
     }
@@ -289,7 +289,7 @@ final class Plan {
     Stream<BrokerState.Group> readers(String stream) {
         return state.groups().stream()
                 .filter(each -> each.reads().equals(stream))
-                .filter(each -> !pruned.contains(each.subscription().group()));
+                .filter(each -> !pruned.contains(each.definition().group()));
     }
 
     /** Notes a loss that needs consent. */

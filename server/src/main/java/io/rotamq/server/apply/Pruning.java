@@ -20,7 +20,7 @@ final class Pruning {
     }
 
     void group(BrokerState.Group present) {
-        SubscriptionFilter group = present.subscription().group();
+        SubscriptionFilter group = present.definition().group();
         String subject = "group " + group.shareName();
         if (!consent.prune()) {
             plan.keep(subject);
@@ -43,8 +43,8 @@ final class Pruning {
     }
 
     private static AdminRequest deletion(BrokerState.Group group, boolean keepsStream) {
-        String share = group.subscription().share();
-        String filter = group.subscription().filter().toString();
+        String share = group.definition().share();
+        String filter = group.definition().filter().toString();
         if (keepsStream) {
             String path = Plan.path(group.stream()) + "/subscriptions/" + encoded(share);
             return AdminRequest.delete(path, Map.of("filter", filter));
@@ -75,7 +75,7 @@ final class Pruning {
         return !plan.isDeclared(stream.name())
                 && !plan.state().isConfigured(stream.name())
                 && !StreamFields.isTheBrokers(stream)
-                && stream.subscriptions().isEmpty();
+                && stream.groups().isEmpty();
     }
 
     /** False if something else has to go first. */
@@ -86,7 +86,7 @@ final class Pruning {
         if (reader != null) {
             plan.warn(
                     "%s is not pruned while group %s is leaving it; apply the file again after that"
-                            .formatted(subject, reader.subscription().share()));
+                            .formatted(subject, reader.definition().share()));
             return true;
         }
         if (!remove(stream)) {

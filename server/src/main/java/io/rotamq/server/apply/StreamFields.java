@@ -63,8 +63,8 @@ final class StreamFields {
 
     /** Whether {@code groups create} has made it for its one group, which says all about it. */
     static boolean isOwnedByItsGroup(StreamDefinition stream) {
-        if (stream.subscriptions().size() != 1
-                || !stream.topics().equals(List.of(stream.subscriptions().getFirst().filter()))) {
+        if (stream.groups().size() != 1
+                || !stream.topics().equals(List.of(stream.groups().getFirst().filter()))) {
             return false;
         }
         return keepsOnlyJobs(stream)

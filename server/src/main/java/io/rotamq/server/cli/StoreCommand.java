@@ -154,7 +154,7 @@ final class StoreCommand implements Callable<Integer> {
                         logs.stream().mapToLong(store::records).sum(),
                         cold.records(),
                         Figures.size(cold.bytes()),
-                        stream.subscriptions().stream()
+                        stream.groups().stream()
                                 .map(each -> each.group().toString())
                                 .collect(Collectors.joining(" ")));
             }

@@ -6,9 +6,9 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings.OnReject;
 import io.rotamq.core.port.GroupSettings.UnmatchedKeys;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.formats.text.Tokens;
 import io.rotamq.server.doctor.WrittenSettings.Entry;
 import java.util.List;
@@ -146,7 +146,7 @@ final class GroupSteps {
 
     /** The file's groups that write none of the keys, and the other ones with the old default. */
     private static Stream<String> withDefault(
-            Installation node, Predicate<SubscriptionDefinition> stored, String... keys) {
+            Installation node, Predicate<GroupDefinition> stored, String... keys) {
         List<String> ofFile = node.groupsOfFile().map(group -> group.text("share")).toList();
         return Stream.concat(
                 node.groupsOfFile()
@@ -155,26 +155,25 @@ final class GroupSteps {
                 node.groups(group -> !ofFile.contains(group.share()) && stored.test(group)));
     }
 
-    private static boolean discards(SubscriptionDefinition group) {
+    private static boolean discards(GroupDefinition group) {
         return group.get(GroupOption.ON_REJECT) == OnReject.DISCARD;
     }
 
-    private static boolean hasNoRetryOptions(SubscriptionDefinition group) {
+    private static boolean hasNoRetryOptions(GroupDefinition group) {
         return discards(group)
                 && group.get(GroupOption.MAX_ATTEMPTS) == 0
                 && group.get(GroupOption.RETRY_FOR) == 0;
     }
 
-    private static boolean skipsKeys(SubscriptionDefinition group) {
-        return group.type() == SubscriptionType.KEY_SHARED
+    private static boolean skipsKeys(GroupDefinition group) {
+        return group.type() == GroupType.KEY_SHARED
                 && group.get(GroupOption.UNMATCHED_KEYS) == UnmatchedKeys.SKIP;
     }
 
     /** In such a group, a failing job holds up all others of its partition. */
-    private static boolean retriesInOrder(SubscriptionDefinition group) {
+    private static boolean retriesInOrder(GroupDefinition group) {
         return group.get(GroupOption.RETRY_FOR) > 0
-                && (group.type() == SubscriptionType.FAILOVER
-                        || group.type() == SubscriptionType.EXCLUSIVE);
+                && (group.type() == GroupType.FAILOVER || group.type() == GroupType.EXCLUSIVE);
     }
 
     private static Stream<String> groupsWithoutType(Installation node) {

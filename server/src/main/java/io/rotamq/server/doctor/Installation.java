@@ -6,8 +6,8 @@ import io.rotamq.config.settings.SecuritySettings.AclRule;
 import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.security.acl.Acl;
 import io.rotamq.server.security.record.AccessRecord;
@@ -25,12 +25,12 @@ record Installation(WrittenSettings settings, StoredState stored) {
                 .filter(stream -> !DefaultDeadLetters.isAllOf(new Catalog(List.of(stream))));
     }
 
-    Stream<SubscriptionDefinition> storedGroups() {
-        return stored.catalog.streams().stream().flatMap(each -> each.subscriptions().stream());
+    Stream<GroupDefinition> storedGroups() {
+        return stored.catalog.streams().stream().flatMap(each -> each.groups().stream());
     }
 
     /** Describes the stored durable groups that pass a test. */
-    Stream<String> groups(Predicate<SubscriptionDefinition> test) {
+    Stream<String> groups(Predicate<GroupDefinition> test) {
         return storedGroups().filter(test).map(group -> "the group " + group.share());
     }
 

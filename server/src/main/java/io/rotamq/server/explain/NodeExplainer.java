@@ -16,8 +16,8 @@ import io.rotamq.core.strategy.RoutingKeys;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.dispatch.DispatchPreview;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -103,7 +103,7 @@ final class NodeExplainer {
     private static Set<String> durableNames(Catalog catalog) {
         Set<String> names = new HashSet<>();
         for (StreamDefinition stream : catalog.streams()) {
-            for (SubscriptionDefinition group : stream.subscriptions()) {
+            for (GroupDefinition group : stream.groups()) {
                 names.add(group.group().toString());
                 group.otherNames().forEach(each -> names.add(each.toString()));
             }
@@ -132,14 +132,13 @@ final class NodeExplainer {
             StreamDefinition stream, Message message, GroupExplainer explainer)
             throws ApiException {
         String key = new RoutingKeys(stream.key()).keyOf(message);
-        SubscriptionDefinition coming =
-                node.streams().catalog().reservedStreams().get(stream.name());
+        GroupDefinition coming = node.streams().catalog().reservedStreams().get(stream.name());
         if (coming != null) {
             return List.of(explainer.changing(stream, coming, key));
         }
         List<DispatchPreview> previews =
                 Futures.call(then -> node.streams().preview(stream, key, then));
-        return stream.subscriptions().stream()
+        return stream.groups().stream()
                 .filter(each -> each.change() == null && each.filter().matches(message.topic()))
                 .map(each -> explainer.durable(stream, each, key, previews))
                 .toList();

@@ -3,9 +3,9 @@ package io.rotamq.server.group;
 import io.rotamq.config.lint.Problem;
 import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.stream.Streams;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.security.acl.WorkerAccess;
 import io.rotamq.server.stream.LaterJobs;
@@ -24,7 +24,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param nodes those that have not confirmed the change
  */
 record ChangeProgress(
-        SubscriptionDefinition.Change change,
+        GroupDefinition.Change change,
         StreamDefinition stream,
         long earlierJobs,
         LaterJobs later,
@@ -35,16 +35,16 @@ record ChangeProgress(
     static @Nullable ChangeProgress of(
             GroupDirectory.Durable group, GroupDirectory groups, DurableStatuses statuses) {
         Streams streams = groups.node().streams();
-        List<StreamDefinition> later = streams.catalog().laterStreams(group.subscription());
+        List<StreamDefinition> later = streams.catalog().laterStreams(group.definition());
         if (later.isEmpty()) {
             return null;
         }
         return new ChangeProgress(
-                group.subscription().changes().getLast(),
+                group.definition().changes().getLast(),
                 later.getLast(),
                 statuses.of(group).lag(),
                 statuses.later(group),
-                streams.changes().awaited(group.subscription()),
+                streams.changes().awaited(group.definition()),
                 groups::access);
     }
 

@@ -2,10 +2,10 @@ package io.rotamq.server.group;
 
 import io.rotamq.config.lint.Problem;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.server.stream.LaterJobs;
 import io.rotamq.server.stream.UnreadStreams;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ final class DurableStatuses {
     private final GroupDirectory groups;
     private final boolean local;
     private final Map<String, StreamStatus> streams = new HashMap<>();
-    private final Map<GroupName, SubscriptionStatus> subscriptions = new HashMap<>();
+    private final Map<GroupName, GroupStatus> durableGroups = new HashMap<>();
     private boolean done;
 
     /**
@@ -44,12 +44,12 @@ final class DurableStatuses {
     }
 
     /** Without partitions if its stream did not answer. */
-    SubscriptionStatus of(GroupDirectory.Durable group) {
+    GroupStatus of(GroupDirectory.Durable group) {
         read(group.stream().name());
-        SubscriptionStatus status = subscriptions.get(GroupName.of(group.subscription().group()));
+        GroupStatus status = durableGroups.get(GroupName.of(group.definition().group()));
         return status != null
                 ? status
-                : new SubscriptionStatus(group.subscription(), List.of(), List.of(), Map.of());
+                : new GroupStatus(group.definition(), List.of(), List.of(), Map.of());
     }
 
     /** The partitions that the group's figures should cover but do not. */
@@ -68,16 +68,16 @@ final class DurableStatuses {
 
     /** Without the streams that did not answer. */
     LaterJobs later(GroupDirectory.Durable group) {
-        return LaterJobs.of(statuses(catalog().laterStreams(group.subscription())));
+        return LaterJobs.of(statuses(catalog().laterStreams(group.definition())));
     }
 
     /** Those of the group's stream, of the streams that it is going to, and of any that it left. */
     List<Problem> problems(GroupDirectory.Durable group) {
         List<StreamDefinition> own = new ArrayList<>(List.of(group.stream()));
-        own.addAll(catalog().laterStreams(group.subscription()));
+        own.addAll(catalog().laterStreams(group.definition()));
         List<Problem> found = new ArrayList<>();
         statuses(own).forEach(each -> found.addAll(groups.streams().problems(each)));
-        found.addAll(UnreadStreams.leftBy(group.subscription(), catalog(), groups.streams()));
+        found.addAll(UnreadStreams.leftBy(group.definition(), catalog(), groups.streams()));
         return found;
     }
 
@@ -114,7 +114,7 @@ final class DurableStatuses {
 
     private void add(StreamStatus stream) {
         streams.put(stream.definition().name(), stream);
-        stream.subscriptions()
-                .forEach(each -> subscriptions.put(GroupName.of(each.definition().group()), each));
+        stream.groups()
+                .forEach(each -> durableGroups.put(GroupName.of(each.definition().group()), each));
     }
 }

@@ -1,15 +1,15 @@
 package io.rotamq.server.group;
 
 import io.rotamq.core.stream.idle.IdleWorkers;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import java.util.List;
 
 /** How a group could do better. Unlike {@link GroupProblems}, it affects no status. */
 record GroupAdvice(String kind, String text, String fix) {
 
     static List<GroupAdvice> of(GroupState group, GroupDirectory groups) {
-        SubscriptionStatus status = group.status();
+        GroupStatus status = group.status();
         StreamDefinition stream = group.stream();
         int seconds = status == null ? 0 : IdleWorkers.seconds(status.jobs().activity());
         if (seconds == 0 || stream == null) {

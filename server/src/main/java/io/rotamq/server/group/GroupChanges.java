@@ -9,9 +9,9 @@ import io.rotamq.config.parser.Glob;
 import io.rotamq.config.sharing.SharingRule;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.io.IOException;
@@ -24,9 +24,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Changes options where they are in force: in a durable group's subscription, and otherwise in a
- * rule. Every route that sets options ends here, so that a change takes effect, is refused, or says
- * which groups it left out.
+ * Changes options where they are in force: in a durable group's group, and otherwise in a rule.
+ * Every route that sets options ends here, so that a change takes effect, is refused, or says which
+ * groups it left out.
  */
 public record GroupChanges(GroupDirectory groups) {
     static final List<String> ADMISSION = GroupOption.keysIn(GroupOption.Scope.ADMISSION);
@@ -60,7 +60,7 @@ public record GroupChanges(GroupDirectory groups) {
             throw ApiException.badRequest("a new group needs a share name and a topic filter");
         }
         GroupName name = GroupName.parse(share, filter);
-        // A subscription does not hold these; they are checked first, and set last.
+        // A group does not hold these; they are checked first, and set last.
         Map<String, String> ofRule = new LinkedHashMap<>(options);
         ofRule.keySet().removeIf(key -> !key.equals(PAUSED) && !ADMISSION.contains(key));
         options.keySet().removeAll(ofRule.keySet());
@@ -78,7 +78,7 @@ public record GroupChanges(GroupDirectory groups) {
             warnings.addAll(new MoveRetry(groups).write(name, now -> set(now, ofRule)));
         }
         return new Pools.Creation(
-                pool.stream(), pool.subscription(), pool.created(), pool.streamCreated(), warnings);
+                pool.stream(), pool.definition(), pool.created(), pool.streamCreated(), warnings);
     }
 
     List<String> set(SubscriptionFilter group, Map<String, String> options)
@@ -116,7 +116,7 @@ public record GroupChanges(GroupDirectory groups) {
             List<String> warnings = new ArrayList<>(setDurable(name, options));
             if (rule != null) {
                 rules().save(rule, true);
-                for (SubscriptionDefinition.Change each : durable.subscription().changes()) {
+                for (GroupDefinition.Change each : durable.definition().changes()) {
                     rules().copyAdmission(
                                     name, new GroupName(name.share(), each.filter().toString()));
                 }
@@ -247,8 +247,8 @@ public record GroupChanges(GroupDirectory groups) {
         List<String> warnings = List.of();
         try {
             if (!patch.isEmpty()) {
-                SubscriptionStatus status =
-                        groups.streams().updateSubscription(stream, name.subscription(), patch);
+                GroupStatus status =
+                        groups.streams().updateGroup(stream, name.subscription(), patch);
                 warnings =
                         Collections.disjoint(patch.keySet(), FAILURE_OPTIONS)
                                 ? List.of()

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes a group of either kind. A plain one, whose workers must all be offline, goes by ending
- * their subscriptions on every node. Sessions that hold anything else stay.
+ * their groups on every node. Sessions that hold anything else stay.
  */
 final class GroupDeletion {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -65,7 +65,7 @@ final class GroupDeletion {
             throws ApiException, StreamException {
         GroupChanges changes = new GroupChanges(groups);
         Pools.Deletion deletion = changes.pools().delete(name.subscription(), discard);
-        changes.rules().forgetOtherNames(durable.subscription());
+        changes.rules().forgetOtherNames(durable.definition());
         return new Deleted(
                 name.toString(),
                 deletion.stream(),

@@ -12,9 +12,9 @@ import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
@@ -46,7 +46,7 @@ public final class GroupDirectory {
     private volatile Index index = new Index(new Catalog(List.of()), Map.of(), Map.of());
 
     /** A durable group's definition. */
-    record Durable(StreamDefinition stream, SubscriptionDefinition subscription) {}
+    record Durable(StreamDefinition stream, GroupDefinition definition) {}
 
     /**
      * @param current by a group's former and coming names, the one that it has
@@ -134,7 +134,7 @@ public final class GroupDirectory {
         }
         Map<GroupName, Durable> groups = new HashMap<>();
         for (StreamDefinition stream : catalog.streams()) {
-            stream.subscriptions()
+            stream.groups()
                     .forEach(
                             each ->
                                     groups.put(
@@ -143,7 +143,7 @@ public final class GroupDirectory {
         Map<GroupName, GroupName> current = new HashMap<>();
         groups.forEach(
                 (name, group) ->
-                        group.subscription()
+                        group.definition()
                                 .otherNames()
                                 .forEach(other -> current.put(GroupName.of(other), name)));
         Index next = new Index(catalog, groups, current);

@@ -1,8 +1,8 @@
 package io.rotamq.server.group;
 
 import io.rotamq.core.share.GroupSnapshot;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.JobStatus;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import java.util.Comparator;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +81,7 @@ record GroupFigures(
      * @param before what is left from the time when the group was plain, and the silence of its
      *     workers, which only their own nodes know
      */
-    static GroupFigures of(SubscriptionStatus status, GroupFigures before) {
+    static GroupFigures of(GroupStatus status, GroupFigures before) {
         JobStatus jobs = status.jobs();
         Optional<JobStatus.WorkerJobs> slowest =
                 jobs.workerJobs().stream()

@@ -11,8 +11,8 @@ import io.rotamq.core.share.GroupSnapshot.ConnectionSnapshot;
 import io.rotamq.core.share.GroupSnapshot.WorkerSnapshot;
 import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Roster;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.server.metrics.CardinalityLimit;
 import io.rotamq.server.metrics.LabelValues;
 import java.util.List;
@@ -182,14 +182,14 @@ public final class GroupMetrics implements MetricsSource {
                 seconds(load.jobTime()));
     }
 
-    private static void away(MetricsSink series, @Nullable SubscriptionStatus status) {
+    private static void away(MetricsSink series, @Nullable GroupStatus status) {
         series.gauge(
                 "away_workers",
                 "Workers without a connection whose lease has not ended",
                 status == null ? 0 : status.jobs().away().size());
     }
 
-    private static void failing(MetricsSink series, SubscriptionStatus.Failing failing) {
+    private static void failing(MetricsSink series, GroupStatus.Failing failing) {
         series.gauge(
                 "failing_jobs", "Unfinished jobs that have had a failed attempt", failing.count());
         series.gauge(

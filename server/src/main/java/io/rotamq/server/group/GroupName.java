@@ -9,7 +9,7 @@ import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.Objects;
 
-/** Identifies a share group, which need not exist. */
+/** Identifies a group, which need not exist. */
 record GroupName(String share, String filter) {
     static GroupName of(Group group) {
         return new GroupName(group.shareName(), group.filter().toString());
@@ -54,7 +54,7 @@ record GroupName(String share, String filter) {
     }
 
     /** A dry run names a group by both its share name and its filter. */
-    static SubscriptionFilter subscriptionOf(DryRunRequest request) throws ApiException {
+    static SubscriptionFilter groupOf(DryRunRequest request) throws ApiException {
         SubscriptionFilter group =
                 SubscriptionFilter.parse(
                         "$share/%s/%s"

@@ -9,10 +9,10 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.stream.PausedWorkers;
 import io.rotamq.core.stream.conversion.ImportProgress;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.formats.text.Durations;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.stream.KeyProblems;
@@ -72,7 +72,7 @@ final class GroupProblems {
     }
 
     GroupProblems failing() {
-        SubscriptionStatus.Failing failing = group.failing();
+        GroupStatus.Failing failing = group.failing();
         if (isFailing()) {
             add(
                     "failing_jobs",
@@ -268,21 +268,21 @@ final class GroupProblems {
 
     /** An explicit {@code dead} counts as a rejection too, but does not follow on-reject. */
     private boolean mayRejectByPuback() {
-        SubscriptionStatus status = group.status();
+        GroupStatus status = group.status();
         return status == null
                 || (!DeadLetterProblems.settlesOnlyExplicitly(status)
-                        && status.count(SubscriptionCounter.DISCARDED) > 0);
+                        && status.count(GroupCounter.DISCARDED) > 0);
     }
 
     private boolean settlesExplicitly() {
-        SubscriptionStatus status = group.status();
+        GroupStatus status = group.status();
         return status != null
                 && (status.definition().get(GroupOption.SETTLE) == Settle.EXPLICIT
                         || status.jobs().workerJobs().stream()
                                 .anyMatch(JobStatus.WorkerJobs::explicit));
     }
 
-    /** Neither a stream nor a subscription other than the group's own takes its dead letters. */
+    /** Neither a stream nor a group other than the group's own takes its dead letters. */
     static Optional<Problem> unread(
             GroupName name, @Nullable TopicName topic, GroupDirectory groups) {
         if (topic == null

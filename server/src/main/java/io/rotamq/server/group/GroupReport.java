@@ -10,9 +10,9 @@ import io.rotamq.core.share.DeliveryCounters;
 import io.rotamq.core.share.Group;
 import io.rotamq.core.share.GroupSnapshot.WorkerSnapshot;
 import io.rotamq.core.stream.conversion.ImportProgress;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.topic.TopicName;
 import io.rotamq.server.stream.StreamViews;
 import java.util.HashMap;
@@ -79,7 +79,7 @@ final class GroupReport {
                         workers.stream().map(WorkerSnapshot::clientId).collect(Collectors.toSet()));
         GroupState group = state(name, merger);
         ObjectNode view = summary(group, merger);
-        SubscriptionStatus status = group.status();
+        GroupStatus status = group.status();
         StreamDefinition stream = group.stream();
         Map<String, JobStatus.WorkerJobs> jobsByWorker = new HashMap<>();
         ArrayNode jobs = view.putArray("jobs");
@@ -205,12 +205,12 @@ final class GroupReport {
         }
     }
 
-    private static void failing(ObjectNode view, @Nullable SubscriptionStatus status) {
+    private static void failing(ObjectNode view, @Nullable GroupStatus status) {
         if (status == null) {
             view.putNull("failing");
             return;
         }
-        SubscriptionStatus.Failing failing = status.failing();
+        GroupStatus.Failing failing = status.failing();
         view.putObject("failing")
                 .put("jobs", failing.count())
                 .put("parked", failing.parked())

@@ -198,8 +198,7 @@ public final class GroupRoutes implements ApiModule {
 
     private void updateCopy(DryRunRequest request)
             throws ApiException, StreamException, IOException {
-        groups.copy(request)
-                .set(GroupName.subscriptionOf(request), ApiJson.flat(request.body(), true));
+        groups.copy(request).set(GroupName.groupOf(request), ApiJson.flat(request.body(), true));
     }
 
     private ObjectNode set(GroupName name, ApiRequest request, Map<String, String> options)
@@ -344,7 +343,7 @@ public final class GroupRoutes implements ApiModule {
         GroupConversion.Outcome outcome =
                 groups.streams().conversions().makeDurable(name.subscription(), options);
         Map<String, Object> view = StreamViews.of(outcome);
-        view.put("retries", RetryText.of(outcome.subscription().options(), true));
+        view.put("retries", RetryText.of(outcome.definition().options(), true));
         ImportProgress progress =
                 groups.streams().conversions().importProgress(name.subscription());
         if (!progress.isDone()) {
@@ -363,7 +362,7 @@ public final class GroupRoutes implements ApiModule {
         request.fields();
         GroupDirectory.Durable durable = groups.durable(name);
         RetryPolicy retry =
-                durable == null ? groups.settings(name).retry() : durable.subscription().retry();
+                durable == null ? groups.settings(name).retry() : durable.definition().retry();
         TopicName topic =
                 Objects.requireNonNullElseGet(
                         retry.deadLetterTopic(),

@@ -10,10 +10,10 @@ import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.BacklogLimit;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.share.DeliveryCounters;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupStatus;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,8 +22,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is really in force for a group: its subscription's options and figures if it is durable,
- * else its rule's.
+ * What is really in force for a group: its group's options and figures if it is durable, else its
+ * rule's.
  *
  * @param settings what the rules give it
  * @param status null for a plain group
@@ -33,7 +33,7 @@ record GroupState(
         GroupName name,
         GroupSettings settings,
         @Nullable StreamDefinition stream,
-        @Nullable SubscriptionStatus status,
+        @Nullable GroupStatus status,
         GroupFigures load,
         @Nullable ChangeProgress change) {
 
@@ -49,7 +49,7 @@ record GroupState(
         if (durable == null) {
             return new GroupState(name, groups.settings(name), null, null, plain, null);
         }
-        SubscriptionStatus status = statuses.of(durable);
+        GroupStatus status = statuses.of(durable);
         ChangeProgress change = ChangeProgress.of(durable, groups, statuses);
         GroupFigures load = GroupFigures.of(status, plain);
         return new GroupState(
@@ -71,7 +71,7 @@ record GroupState(
         return status == null ? settings.get(GroupOption.PAUSED) : status.definition().paused();
     }
 
-    /** Of a durable group, only the options that a subscription stores count. */
+    /** Of a durable group, only the options that a group stores count. */
     GroupOptions inForce() {
         return status == null ? settings.options() : status.definition().options();
     }
@@ -80,8 +80,8 @@ record GroupState(
         return inForce().retry();
     }
 
-    SubscriptionStatus.Failing failing() {
-        return status == null ? SubscriptionStatus.Failing.NONE : status.failing();
+    GroupStatus.Failing failing() {
+        return status == null ? GroupStatus.Failing.NONE : status.failing();
     }
 
     /** How many workers could be busy now. */
@@ -118,22 +118,22 @@ record GroupState(
         return status == null
                 ? ofWorkers
                 : new DeliveryCounters.Counts(
-                        status.count(SubscriptionCounter.DELIVERED),
-                                status.count(SubscriptionCounter.ACKNOWLEDGED),
-                        status.count(SubscriptionCounter.REJECTED),
-                                status.count(SubscriptionCounter.REDELIVERED));
+                        status.count(GroupCounter.DELIVERED),
+                                status.count(GroupCounter.ACKNOWLEDGED),
+                        status.count(GroupCounter.REJECTED),
+                                status.count(GroupCounter.REDELIVERED));
     }
 
     /** What the stream's dispatch gave up, by the name of its counter. */
     Map<String, Long> durableDrops() {
         Map<String, Long> drops = new LinkedHashMap<>();
-        for (SubscriptionCounter counter :
+        for (GroupCounter counter :
                 List.of(
-                        SubscriptionCounter.DISCARDED,
-                        SubscriptionCounter.SKIPPED,
-                        SubscriptionCounter.EXPIRED,
-                        SubscriptionCounter.REMOVED,
-                        SubscriptionCounter.PURGED)) {
+                        GroupCounter.DISCARDED,
+                        GroupCounter.SKIPPED,
+                        GroupCounter.EXPIRED,
+                        GroupCounter.REMOVED,
+                        GroupCounter.PURGED)) {
             if (status != null && status.count(counter) > 0) {
                 drops.put(counter.label(), status.count(counter));
             }
@@ -172,6 +172,6 @@ record GroupState(
     /** The values that {@code strategy} may take. */
     static List<String> strategies(boolean durable) {
         return GroupViews.labels(
-                durable ? SubscriptionType.values() : GroupSettings.StrategyName.values());
+                durable ? GroupType.values() : GroupSettings.StrategyName.values());
     }
 }

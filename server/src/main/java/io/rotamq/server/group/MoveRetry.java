@@ -2,8 +2,8 @@ package io.rotamq.server.group;
 
 import io.rotamq.api.ApiException;
 import io.rotamq.api.Refusals;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.server.group.GroupDirectory.Durable;
 import java.io.IOException;
 import java.time.Duration;
@@ -93,7 +93,7 @@ record MoveRetry(GroupDirectory groups) {
     }
 
     private boolean awaitMove(Collection<Durable> before) {
-        boolean changing = before.stream().anyMatch(each -> each.subscription().change() != null);
+        boolean changing = before.stream().anyMatch(each -> each.definition().change() != null);
         long deadline = System.nanoTime() + CATALOG_WAIT.toNanos();
         while (changing && !anyMoved(before) && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(POLL.toNanos());
@@ -102,11 +102,11 @@ record MoveRetry(GroupDirectory groups) {
     }
 
     private boolean anyMoved(Collection<Durable> before) {
-        return before.stream().map(Durable::subscription).anyMatch(this::isReplaced);
+        return before.stream().map(Durable::definition).anyMatch(this::isReplaced);
     }
 
-    private boolean isReplaced(SubscriptionDefinition old) {
+    private boolean isReplaced(GroupDefinition old) {
         Durable now = groups.durable(GroupName.of(old.group()));
-        return now != null && now.subscription().id() != old.id();
+        return now != null && now.definition().id() != old.id();
     }
 }

@@ -42,7 +42,7 @@ public final class PoolRoutes implements ApiModule {
                 Route.post("/api/v1/groups", this::create)
                         .withDryRun(r -> groups.copy(r).create(ApiJson.flat(r.body(), false))),
                 Route.delete("/api/v1/group", deletion::delete)
-                        .withDryRun(r -> groups.copy(r).discard(GroupName.subscriptionOf(r))));
+                        .withDryRun(r -> groups.copy(r).discard(GroupName.groupOf(r))));
     }
 
     @Override
@@ -53,13 +53,13 @@ public final class PoolRoutes implements ApiModule {
     private Map<String, Object> create(ApiRequest request) throws ApiException, IOException {
         Map<String, String> options = request.fields(FIELDS);
         Pools.Creation pool = new GroupChanges(groups).create(options);
-        GroupName name = GroupName.of(pool.subscription().group());
+        GroupName name = GroupName.of(pool.definition().group());
         Map<String, Object> view = new LinkedHashMap<>();
         view.put("created", pool.created());
-        view.put("subscription", StreamOptions.describe(pool.subscription()));
+        view.put("subscription", StreamOptions.describe(pool.definition()));
         view.put("stream-created", pool.streamCreated());
         view.put("stream", StreamOptions.describe(pool.stream()));
-        view.put("retries", RetryText.of(pool.subscription().options(), true));
+        view.put("retries", RetryText.of(pool.definition().options(), true));
         view.put("command", worker.of(name));
         view.put("warnings", pool.warnings());
         ImportProgress progress =

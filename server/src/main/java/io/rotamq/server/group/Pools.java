@@ -6,17 +6,17 @@ import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.stream.LaterJobs;
 import io.rotamq.server.stream.StreamService;
 import io.rotamq.server.stream.conversion.DuplicateShareNames;
 import io.rotamq.server.stream.conversion.GroupConversion;
-import io.rotamq.server.stream.conversion.SubscriptionPatch;
+import io.rotamq.server.stream.conversion.GroupPatch;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +37,7 @@ public record Pools(Streams streams, StreamService service) {
     /** The group as it is now; {@code created} is false if it was durable before. */
     public record Creation(
             StreamDefinition stream,
-            SubscriptionDefinition subscription,
+            GroupDefinition definition,
             boolean created,
             boolean streamCreated,
             List<String> warnings) {}
@@ -49,7 +49,7 @@ public record Pools(Streams streams, StreamService service) {
      * Repeating it changes nothing. A plain group of that name is converted, and keeps its backlog,
      * its order and the options that it was given.
      *
-     * @param stated options of the subscription and of its stream
+     * @param stated options of the group and of its stream
      */
     public Creation create(SubscriptionFilter group, Map<String, String> stated)
             throws StreamException {
@@ -88,8 +88,7 @@ public record Pools(Streams streams, StreamService service) {
         if (made.streamCreated()) {
             warnings.addAll(overlaps(made.stream()));
         }
-        return new Creation(
-                made.stream(), made.subscription(), true, made.streamCreated(), warnings);
+        return new Creation(made.stream(), made.definition(), true, made.streamCreated(), warnings);
     }
 
     private GroupConversion.Outcome subscribe(SubscriptionFilter group, Map<String, Object> request)
@@ -106,7 +105,7 @@ public record Pools(Streams streams, StreamService service) {
         service.log(LOG).info("Created {} in stream {}", group, stream.name());
         return new GroupConversion.Outcome(
                 stream,
-                stream.subscription(group).orElseThrow(),
+                stream.group(group).orElseThrow(),
                 plan.streamCreated(),
                 false,
                 stream.retention().equals(Retention.FOREVER) && !DefaultDeadLetters.isIt(stream)
@@ -122,16 +121,15 @@ public record Pools(Streams streams, StreamService service) {
     private static StreamDefinition startingAt(
             @Nullable Object stated, GroupConversion.Outcome plan) throws StreamException {
         StreamDefinition stream = plan.stream();
-        boolean first =
-                stream.retention().untilAcknowledged() && stream.subscriptions().size() == 1;
+        boolean first = stream.retention().untilAcknowledged() && stream.groups().size() == 1;
         // The stream would remove what its first group skips. What it still holds for a later
         // group depends on the first one's progress, so that begins at the end.
         Object start = stated == null && first ? "earliest" : stated;
         return start == null
                 ? stream
                 : stream.with(
-                        StreamOptions.subscription(
-                                StreamOptions.describe(plan.subscription()), Map.of(START, start)));
+                        StreamOptions.group(
+                                StreamOptions.describe(plan.definition()), Map.of(START, start)));
     }
 
     private List<String> warnings(StreamDefinition stream, SubscriptionFilter group) {
@@ -142,8 +140,8 @@ public record Pools(Streams streams, StreamService service) {
                     "stream %s removes its oldest messages at its limits, also unfinished jobs"
                             .formatted(stream.name()));
         }
-        stream.subscriptions().stream()
-                .map(SubscriptionDefinition::group)
+        stream.groups().stream()
+                .map(GroupDefinition::group)
                 .filter(other -> !other.equals(group))
                 .findFirst()
                 .ifPresent(
@@ -174,7 +172,7 @@ public record Pools(Streams streams, StreamService service) {
     private Creation existing(SubscriptionFilter group, Map<String, String> stated)
             throws StreamException {
         StreamDefinition present = serving(group);
-        SubscriptionDefinition old = present.subscription(group).orElseThrow();
+        GroupDefinition old = present.group(group).orElseThrow();
         refuseIfLeft(group, old.changed().group());
         List<StreamDefinition> later = streams.catalog().laterStreams(old);
         StreamDefinition stream = later.isEmpty() ? present : later.getLast();
@@ -191,8 +189,7 @@ public record Pools(Streams streams, StreamService service) {
                                                         StreamOptions.describe(stream), one))
                                         .equals(StreamOptions.describe(stream));
                         default ->
-                                StreamOptions.describe(
-                                                SubscriptionPatch.apply(old.changed(), stream, one))
+                                StreamOptions.describe(GroupPatch.apply(old.changed(), stream, one))
                                         .equals(StreamOptions.describe(old.changed()));
                     };
             if (!same) {
@@ -270,7 +267,7 @@ public record Pools(Streams streams, StreamService service) {
         StreamDefinition stream = serving(group);
         String name = stream.name();
         service.refuseIfInFile(name, group);
-        SubscriptionStatus status = service.status(name, group);
+        GroupStatus status = service.status(name, group);
         // The later jobs of a changing group go with it.
         LaterJobs later = LaterJobs.read(streams, service, group);
         long lag = status.lag() + later.count();
@@ -287,7 +284,7 @@ public record Pools(Streams streams, StreamService service) {
                 current -> {
                     StreamDefinition rest = StreamService.without(current, name, group);
                     boolean unused =
-                            rest.subscriptions().isEmpty()
+                            rest.groups().isEmpty()
                                     && (rest.retention().untilAcknowledged()
                                             || current.get(name).isRetiring())
                                     && !rest.clientSubscriptions()

@@ -10,14 +10,14 @@ import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.change.NewDefinition;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.model.TopicFilters;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.server.stream.StreamService;
-import io.rotamq.server.stream.conversion.SubscriptionPatch;
+import io.rotamq.server.stream.conversion.GroupPatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -46,7 +46,7 @@ final class Redefinition {
     private final Streams streams;
     private final StreamService service;
     private final StreamDefinition stream;
-    private final SubscriptionDefinition group;
+    private final GroupDefinition group;
     private final NewDefinition present;
     private final NewDefinition wanted;
 
@@ -64,7 +64,7 @@ final class Redefinition {
         streams = groups.streams().streams();
         service = groups.streams();
         stream = durable.stream();
-        group = durable.subscription();
+        group = durable.definition();
         present = NewDefinition.of(streams.catalog(), stream, group);
         wanted = read(options);
         if (isChange()) {
@@ -78,15 +78,14 @@ final class Redefinition {
         String key = GroupOption.AFFINITY.key();
         String text = options.get(key);
         if (text == null
-                || SubscriptionPatch.apply(group, stream, Map.of(key, text))
-                                .get(GroupOption.AFFINITY)
+                || GroupPatch.apply(group, stream, Map.of(key, text)).get(GroupOption.AFFINITY)
                         != KeyAffinity.NONE) {
             return;
         }
-        if (wanted.type() != SubscriptionType.KEY_SHARED) {
+        if (wanted.type() != GroupType.KEY_SHARED) {
             throw StreamException.invalid(wanted.type().refusalOfAffinity());
         }
-        if (group.type() != SubscriptionType.KEY_SHARED) {
+        if (group.type() != GroupType.KEY_SHARED) {
             laterOptions.put(key, options.remove(key));
         }
     }
@@ -126,23 +125,21 @@ final class Redefinition {
                 next.key(),
                 next.partitions(),
                 type != null
-                        ? SubscriptionPatch.apply(group, next, Map.of(STRATEGY, type)).type()
+                        ? GroupPatch.apply(group, next, Map.of(STRATEGY, type)).type()
                         : typeFor(next.key()));
     }
 
     /** A shared group becomes key_shared by a new key, and shared again when that is undone. */
-    private SubscriptionType typeFor(RoutingKey key) {
+    private GroupType typeFor(RoutingKey key) {
         if (key.equals(present.key())) {
             return present.type();
         }
         if (key.equals(stream.key())
-                && group.type() == SubscriptionType.SHARED
-                && present.type() == SubscriptionType.KEY_SHARED) {
-            return SubscriptionType.SHARED;
+                && group.type() == GroupType.SHARED
+                && present.type() == GroupType.KEY_SHARED) {
+            return GroupType.SHARED;
         }
-        return present.type() == SubscriptionType.SHARED
-                ? SubscriptionType.KEY_SHARED
-                : present.type();
+        return present.type() == GroupType.SHARED ? GroupType.KEY_SHARED : present.type();
     }
 
     /** Also in the form in which workers subscribe. */
@@ -196,7 +193,7 @@ final class Redefinition {
         StreamDefinition left = planned.get(stream.name());
         unread =
                 !left.isRetiring()
-                        && left.subscriptions().stream().allMatch(each -> each.change() != null);
+                        && left.groups().stream().allMatch(each -> each.change() != null);
     }
 
     /** Returns the warnings. */
@@ -229,7 +226,7 @@ final class Redefinition {
     private boolean isWorthWaiting(Duration waited) {
         return streams.catalog()
                 .find(stream.name())
-                .flatMap(each -> each.subscription(group.id()))
+                .flatMap(each -> each.group(group.id()))
                 .flatMap(each -> each.changes().reversed().stream().findFirst())
                 .filter(
                         change ->

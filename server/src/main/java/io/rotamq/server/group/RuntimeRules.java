@@ -4,7 +4,7 @@ import io.rotamq.api.ApiException;
 import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.config.parser.Glob;
 import io.rotamq.config.sharing.SharingRule;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.sharing.Sharing;
 import java.util.Comparator;
@@ -54,7 +54,7 @@ record RuntimeRules(GroupDirectory groups) {
     }
 
     /** Removes the rules that a deleted group had under its former and coming filters. */
-    void forgetOtherNames(SubscriptionDefinition deleted) throws ApiException {
+    void forgetOtherNames(GroupDefinition deleted) throws ApiException {
         for (SubscriptionFilter name : deleted.otherNames()) {
             Glob share = new Glob(deleted.share());
             Glob filter = new Glob(name.filter().toString());

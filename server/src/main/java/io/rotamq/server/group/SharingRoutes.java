@@ -68,7 +68,7 @@ public record SharingRoutes(GroupDirectory groups, GroupRoutes groupRoutes) impl
         view.put("rule", settings.rule());
         GroupDirectory.Durable durable = group == null ? null : groups.durable(group);
         if (durable != null) {
-            view.put("strategy", durable.subscription().type().label());
+            view.put("strategy", durable.definition().type().label());
             view.put("key", StreamOptions.describe(durable.stream().key()));
             view.put("rule", GroupState.DURABLE_RULE);
         }

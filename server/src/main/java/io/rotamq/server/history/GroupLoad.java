@@ -6,11 +6,11 @@ import io.rotamq.core.share.Group;
 import io.rotamq.core.share.Worker;
 import io.rotamq.core.strategy.Roster;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ public final class GroupLoad {
 
     /** Identifies a group. */
     record Name(String share, String filter) {
-        static Name of(SubscriptionDefinition group) {
+        static Name of(GroupDefinition group) {
             return new Name(group.share(), group.filter().toString());
         }
     }
@@ -62,7 +62,7 @@ public final class GroupLoad {
     public long count() {
         return node.groups()
                 + node.streams().catalog().streams().stream()
-                        .flatMap(stream -> stream.subscriptions().stream())
+                        .flatMap(stream -> stream.groups().stream())
                         .filter(each -> node.group(each.share(), each.filter()) == null)
                         .count();
     }
@@ -71,7 +71,7 @@ public final class GroupLoad {
     public long backlog() {
         LongAdder sum = new LongAdder();
         node.forEachGroup(group -> sum.add(group.pending()));
-        subscriptions().forEach(each -> sum.add(each.lag()));
+        groups().forEach(each -> sum.add(each.lag()));
         laterJobs().values().forEach(sum::add);
         return sum.sum();
     }
@@ -84,9 +84,9 @@ public final class GroupLoad {
                                 new Name(group.shareName(), group.filter().toString()), of(group)));
         Figures elsewhere = new Figures(0, 0, 0, -1);
         node.streams().catalog().streams().stream()
-                .flatMap(stream -> stream.subscriptions().stream())
+                .flatMap(stream -> stream.groups().stream())
                 .forEach(each -> groups.merge(Name.of(each), elsewhere, Figures::withStream));
-        for (SubscriptionStatus each : subscriptions()) {
+        for (GroupStatus each : groups()) {
             groups.merge(Name.of(each.definition()), of(each), Figures::withStream);
         }
         laterJobs()
@@ -103,12 +103,12 @@ public final class GroupLoad {
         return groups;
     }
 
-    /** Of the groups that are changing, as of the latest {@link #subscriptions}. */
+    /** Of the groups that are changing, as of the latest {@link #groups}. */
     private Map<Name, Long> laterJobs() {
-        Map<String, SubscriptionDefinition> reserved = node.streams().catalog().reservedStreams();
+        Map<String, GroupDefinition> reserved = node.streams().catalog().reservedStreams();
         Map<Name, Long> jobs = new HashMap<>();
         for (StreamStatus stream : streams) {
-            SubscriptionDefinition group = reserved.get(stream.definition().name());
+            GroupDefinition group = reserved.get(stream.definition().name());
             if (group != null) {
                 jobs.merge(Name.of(group), stream.unpurged(), Long::sum);
             }
@@ -128,17 +128,16 @@ public final class GroupLoad {
         return new Figures(group.pending(), counts.delivered(), counts.refused(), jobMillis);
     }
 
-    private static Figures of(SubscriptionStatus group) {
+    private static Figures of(GroupStatus group) {
         long micros = group.jobs().jobTimeMicros();
         return new Figures(
                 group.lag(),
                 0,
-                group.count(SubscriptionCounter.REJECTED)
-                        + group.count(SubscriptionCounter.TIMED_OUT),
+                group.count(GroupCounter.REJECTED) + group.count(GroupCounter.TIMED_OUT),
                 micros == 0 ? -1 : micros / 1e3);
     }
 
-    private List<SubscriptionStatus> subscriptions() {
+    private List<GroupStatus> groups() {
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
         node.streams()
                 .localStatus(
@@ -155,6 +154,6 @@ public final class GroupLoad {
                             }
                         });
         answered.completeOnTimeout(false, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
-        return streams.stream().flatMap(stream -> stream.subscriptions().stream()).toList();
+        return streams.stream().flatMap(stream -> stream.groups().stream()).toList();
     }
 }

@@ -13,11 +13,11 @@ import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.jobs.JobRequest.Action;
 import io.rotamq.core.stream.log.StreamIds;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.time.Duration;
@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the leaders of a durable group's partitions about its jobs. Blocks. */
-record GroupJobs(Streams streams, StreamDefinition stream, SubscriptionDefinition subscription) {
+record GroupJobs(Streams streams, StreamDefinition stream, GroupDefinition definition) {
     /** A job's place, as the origin of a dead letter shows it. */
     private static final Pattern ORIGIN = Pattern.compile("([^/]+)/([0-9]{1,9})/([0-9]{1,18})");
 
@@ -52,7 +52,7 @@ record GroupJobs(Streams streams, StreamDefinition stream, SubscriptionDefinitio
                                                         + " ids and cannot be listed; see rotamq"
                                                         + " groups show, or make it durable with"
                                                         + " rotamq groups make-durable"));
-        return new GroupJobs(streams, stream, stream.subscription(group).orElseThrow());
+        return new GroupJobs(streams, stream, stream.group(group).orElseThrow());
     }
 
     /** Whether the stream's log still has a job's place. */
@@ -112,7 +112,7 @@ record GroupJobs(Streams streams, StreamDefinition stream, SubscriptionDefinitio
     JobReply list(int partition, JobFilter filter, long from, int limit) throws StreamException {
         return ask(
                 partition,
-                new JobRequest(Action.LIST, subscription.id(), filter, List.of(), from, limit));
+                new JobRequest(Action.LIST, definition.id(), filter, List.of(), from, limit));
     }
 
     /** The job at the place that an id names; null if the group has never had one there. */
@@ -124,7 +124,7 @@ record GroupJobs(Streams streams, StreamDefinition stream, SubscriptionDefinitio
         List<JobSnapshot> found =
                 ask(
                                 id.partition(),
-                                new JobRequest(action, subscription.id(), filter, List.of(), 0, 1))
+                                new JobRequest(action, definition.id(), filter, List.of(), 0, 1))
                         .jobs();
         return found.isEmpty() ? null : found.getFirst();
     }
@@ -182,7 +182,7 @@ record GroupJobs(Streams streams, StreamDefinition stream, SubscriptionDefinitio
                 : ask(
                                 partition,
                                 new JobRequest(
-                                        action, subscription.id(), JobFilter.ALL, offsets, 0, 0))
+                                        action, definition.id(), JobFilter.ALL, offsets, 0, 0))
                         .decided();
     }
 
@@ -216,7 +216,7 @@ record GroupJobs(Streams streams, StreamDefinition stream, SubscriptionDefinitio
             streams.jobs(
                     stream.name(),
                     partitions.get(index),
-                    new JobRequest(Action.LIST, subscription.id(), filter, List.of(), from, limit),
+                    new JobRequest(Action.LIST, definition.id(), filter, List.of(), from, limit),
                     then.after(
                             reply -> then.done(new MergedList.Part<>(reply.jobs(), reply.next()))));
         }

@@ -72,14 +72,12 @@ record JobOutcome(JobSnapshot job, @Nullable Found letter) {
             throws StreamException {
         JobSnapshot gone = JobSnapshot.finished(id, id.partition(), id.offset(), null);
         Found letter =
-                letters.search(jobs.subscription().group()).latestOf(id.toString(), id.toString());
+                letters.search(jobs.definition().group()).latestOf(id.toString(), id.toString());
         if (letter == null) {
             throw StreamException.notFound(
                     "%s has never had a job %s in stream %s"
                             .formatted(
-                                    jobs.subscription().group(),
-                                    text.strip(),
-                                    jobs.stream().name()));
+                                    jobs.definition().group(), text.strip(), jobs.stream().name()));
         }
         Optional<JobSnapshot> redriven =
                 letter.decision() == Decision.REDRIVEN
@@ -94,7 +92,7 @@ record JobOutcome(JobSnapshot job, @Nullable Found letter) {
             GroupJobs jobs, DeadLetterService letters, JobSnapshot job) throws StreamException {
         JobId id = job.id();
         Found found =
-                letters.search(jobs.subscription().group())
+                letters.search(jobs.definition().group())
                         .latestOf(
                                 id.toString(),
                                 jobs.stream().name() + "/" + id.partition() + "/" + id.offset());

@@ -12,10 +12,10 @@ import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.jobs.JobFilter;
 import io.rotamq.core.stream.jobs.JobRequest.Action;
 import io.rotamq.core.stream.log.StreamIds;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.clock.SteadyClock;
 import io.rotamq.server.stream.LaterJobs;
@@ -74,7 +74,7 @@ public record JobRequests(Streams streams, StreamService service) {
 
     /** A job that waits for the end of its group's change; null if the id names none. */
     private @Nullable JobSnapshot laterJob(GroupJobs jobs, JobId id) throws StreamException {
-        for (StreamDefinition stream : streams.catalog().laterStreams(jobs.subscription())) {
+        for (StreamDefinition stream : streams.catalog().laterStreams(jobs.definition())) {
             if (StreamIds.belongsTo(id.stream(), stream.id())
                     && id.partition() < stream.partitions()) {
                 Position from = new Position.Offset(id.offset());
@@ -126,8 +126,8 @@ public record JobRequests(Streams streams, StreamService service) {
         return jobs;
     }
 
-    private SubscriptionStatus status(GroupJobs jobs) throws StreamException {
-        return service.status(jobs.stream().name(), jobs.subscription().group());
+    private GroupStatus status(GroupJobs jobs) throws StreamException {
+        return service.status(jobs.stream().name(), jobs.definition().group());
     }
 
     private Map<String, ?> decide(

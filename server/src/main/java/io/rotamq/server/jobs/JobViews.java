@@ -7,8 +7,8 @@ import io.rotamq.core.stream.deadletter.Findings.Decision;
 import io.rotamq.core.stream.dispatch.JobSnapshot;
 import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.failure.RedrivenJob;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.server.stream.StreamViews;
 import java.time.Instant;
@@ -103,8 +103,8 @@ final class JobViews {
         keys.stream().filter(from::containsKey).forEach(key -> to.put(key, from.get(key)));
     }
 
-    static Map<String, Long> counts(SubscriptionStatus status, long later) {
-        SubscriptionStatus.Failing failing = status.failing();
+    static Map<String, Long> counts(GroupStatus status, long later) {
+        GroupStatus.Failing failing = status.failing();
         long busy = status.inFlight() + failing.count() - failing.running();
         Map<String, Long> counts = new LinkedHashMap<>();
         counts.put("backlog", status.lag() + later);

@@ -5,12 +5,12 @@ import io.rotamq.api.deadletter.DeadLetterService;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,10 +61,10 @@ public final class CatalogLosses {
     private void add(StreamDefinition stream, StreamDefinition real) throws StreamException {
         StreamStatus status = streams.status(stream.name());
         StreamDefinition next = after.find(stream.name()).orElse(null);
-        for (SubscriptionStatus group : status.subscriptions()) {
-            SubscriptionDefinition old = stream.subscription(group.definition().id()).orElse(null);
-            SubscriptionDefinition kept =
-                    next == null ? null : next.subscription(group.definition().id()).orElse(null);
+        for (GroupStatus group : status.groups()) {
+            GroupDefinition old = stream.group(group.definition().id()).orElse(null);
+            GroupDefinition kept =
+                    next == null ? null : next.group(group.definition().id()).orElse(null);
             if (old != null && kept == null) {
                 addUnfinished(status, group);
             } else if (old != null && kept != null && endsReplays(old, kept)) {
@@ -86,12 +86,11 @@ public final class CatalogLosses {
     }
 
     /** A replay does not reach back beyond a change of the key, filter or partitions. */
-    private static boolean endsReplays(SubscriptionDefinition old, SubscriptionDefinition next) {
+    private static boolean endsReplays(GroupDefinition old, GroupDefinition next) {
         return old.change() == null && next.change() != null && next.get(GroupOption.KEEP) > 0;
     }
 
-    private void addUnfinished(StreamStatus stream, SubscriptionStatus status)
-            throws StreamException {
+    private void addUnfinished(StreamStatus stream, GroupStatus status) throws StreamException {
         SubscriptionFilter group = status.definition().group();
         LaterJobs later = LaterJobs.read(streams.streams(), streams, group);
         boolean counted =
@@ -117,17 +116,13 @@ public final class CatalogLosses {
             losses.add(Loss.of(Loss.UNKNOWN, false, "dead letter", ""));
         }
         String where = " in stream " + stream.name();
-        if (!status.subscriptions().isEmpty()) {
-            long lag =
-                    status.subscriptions().stream()
-                            .mapToLong(SubscriptionStatus::lag)
-                            .max()
-                            .orElse(0);
+        if (!status.groups().isEmpty()) {
+            long lag = status.groups().stream().mapToLong(GroupStatus::lag).max().orElse(0);
             boolean keeps = LoweredLimits.finishedAge(stream) > 0;
             losses.add(
                     Loss.of(
                             keeps ? finished(status, lag) : 0,
-                            status.subscriptions().size() == 1,
+                            status.groups().size() == 1,
                             "finished job",
                             where));
         } else if (!stream.key().equals(DefaultDeadLetters.KEY)) {

@@ -21,9 +21,9 @@ public record Conversions(Streams streams, StreamService service) {
     private static final Duration IMPORT_POLL = Duration.ofMillis(5);
 
     /**
-     * Makes a plain group a durable subscription with equivalent options, in the stream that fits
-     * it or in a new one. Its workers stay connected. Waits a few seconds for its backlog to move;
-     * see {@link #importProgress}.
+     * Makes a plain group a durable group with equivalent options, in the stream that fits it or in
+     * a new one. Its workers stay connected. Waits a few seconds for its backlog to move; see
+     * {@link #importProgress}.
      */
     public GroupConversion.Outcome makeDurable(SubscriptionFilter group, Map<?, ?> request)
             throws StreamException {
@@ -57,12 +57,12 @@ public record Conversions(Streams streams, StreamService service) {
     public ImportProgress importProgress(SubscriptionFilter group) {
         return streams.catalog()
                 .serving(group)
-                .flatMap(stream -> stream.subscription(group))
+                .flatMap(stream -> stream.group(group))
                 .map(streams.imports()::progress)
                 .orElse(ImportProgress.DONE);
     }
 
-    /** A worker at QoS 0 would lose its subscription, and be refused when it subscribes again. */
+    /** A worker at QoS 0 would lose its group, and be refused when it subscribes again. */
     private void checkWorkers(SubscriptionFilter name) throws StreamException {
         Group group = streams.host().routes().group(name);
         Roster roster = group == null ? Roster.EMPTY : group.roster();

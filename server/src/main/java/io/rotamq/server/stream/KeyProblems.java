@@ -4,10 +4,10 @@ import io.rotamq.config.lint.Problem;
 import io.rotamq.core.choice.RoutingKeyText;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.change.RetiredStreams;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.KeySample;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -70,7 +70,7 @@ public final class KeyProblems {
     }
 
     /** Jobs wait although workers are connected, because none of them accepts their keys. */
-    public static Optional<Problem> unowned(SubscriptionStatus group) {
+    public static Optional<Problem> unowned(GroupStatus group) {
         return group.partitions().stream()
                 .filter(_ -> !group.workers().isEmpty() && !group.definition().paused())
                 .flatMap(partition -> partition.blocked().oldest().stream())

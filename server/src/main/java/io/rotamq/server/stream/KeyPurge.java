@@ -10,12 +10,12 @@ import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.gate.GapRequest;
 import io.rotamq.core.stream.gate.WaitingKey;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
 import io.rotamq.core.stream.purge.PurgeReply;
@@ -175,17 +175,16 @@ final class KeyPurge {
         return first.isEmpty() ? Long.MAX_VALUE : first.getFirst().offset();
     }
 
-    /** The later jobs of a changing group have no subscription yet that would count them. */
+    /** The later jobs of a changing group have no group yet that would count them. */
     private long countJobs(Place place, PurgeReply reply) {
-        SubscriptionDefinition group =
-                streams.catalog().reservedStreams().get(place.stream().name());
+        GroupDefinition group = streams.catalog().reservedStreams().get(place.stream().name());
         if (group == null || reply.jobs() > 0 || reply.records() == 0) {
             reply.jobsByGroup().forEach((name, jobs) -> jobsByGroup.merge(name, jobs, Long::sum));
             return reply.jobs();
         }
         jobsByGroup.merge(group.group().toString(), reply.records(), Long::sum);
         if (!dryRun) {
-            streams.changes().counts(group).add(SubscriptionCounter.PURGED, reply.records());
+            streams.changes().counts(group).add(GroupCounter.PURGED, reply.records());
             EventLoop loop = streams.host().loop(0);
             LogSubject subject = LogSubject.of("group", group.group().toString());
             loop.execute(

@@ -31,7 +31,7 @@ public record LaterJobs(long count, long bytes, int uncounted) {
         Catalog catalog = streams.catalog();
         List<StreamDefinition> later =
                 catalog.serving(group)
-                        .flatMap(stream -> stream.subscription(group))
+                        .flatMap(stream -> stream.group(group))
                         .map(catalog::laterStreams)
                         .orElse(List.of());
         List<StreamStatus> all = new ArrayList<>();

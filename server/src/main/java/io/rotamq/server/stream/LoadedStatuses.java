@@ -31,7 +31,7 @@ final class LoadedStatuses {
     }
 
     private static boolean isLoading(StreamStatus stream) {
-        return stream.subscriptions().stream()
+        return stream.groups().stream()
                 .anyMatch(each -> each.partitions().size() < stream.partitions().size());
     }
 }

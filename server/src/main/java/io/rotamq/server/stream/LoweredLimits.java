@@ -2,6 +2,9 @@ package io.rotamq.server.stream;
 
 import io.rotamq.api.consent.Loss;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupStatus;
+import io.rotamq.core.stream.model.GroupStatus.Progress;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
@@ -9,9 +12,6 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.StreamStatus.PartitionStatus;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.core.stream.model.SubscriptionStatus.Progress;
 import io.rotamq.core.stream.model.TopicFilters;
 import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.formats.text.Durations;
@@ -61,7 +61,7 @@ final class LoweredLimits {
             losses.addAll(ofNeeded(streams, present, limits));
         }
         long age = finishedAge(next) < finishedAge(old) ? finishedAge(next) : Long.MAX_VALUE;
-        if (!present.subscriptions().isEmpty()
+        if (!present.groups().isEmpty()
                 && finishedAge(present) > 0
                 && (age < Long.MAX_VALUE || limits.limitsSize())) {
             long count =
@@ -91,7 +91,7 @@ final class LoweredLimits {
                 limits.limitsSize()
                         ? "at its limits"
                         : "once they are " + Durations.exact(limits.maxAge()) + " old";
-        return stream.subscriptions().stream()
+        return stream.groups().stream()
                 .map(
                         group ->
                                 "From now on, stream %s removes the jobs of %s %s, also unfinished ones, of which there are %d now. To limit only finished jobs, use the group's --keep instead"
@@ -107,7 +107,7 @@ final class LoweredLimits {
     static long finishedAge(StreamDefinition stream) {
         Retention retention = stream.retention();
         // Without a group, nothing is ever acknowledged.
-        boolean removes = retention.untilAcknowledged() && !stream.subscriptions().isEmpty();
+        boolean removes = retention.untilAcknowledged() && !stream.groups().isEmpty();
         return Math.min(
                 removes ? stream.keep() : Long.MAX_VALUE,
                 retention.maxAge() == 0 ? Long.MAX_VALUE : retention.maxAge());
@@ -145,18 +145,18 @@ final class LoweredLimits {
             StreamService streams, StreamDefinition present, Retention limits)
             throws StreamException {
         List<Loss> losses = new ArrayList<>();
-        if (present.key().equals(DefaultDeadLetters.KEY) && present.subscriptions().isEmpty()) {
+        if (present.key().equals(DefaultDeadLetters.KEY) && present.groups().isEmpty()) {
             losses.add(ofAllMessages(streams, present.name(), limits, null, "dead letter"));
-        } else if (!present.subscriptions().isEmpty()) {
+        } else if (!present.groups().isEmpty()) {
             losses.addAll(
                     new LoweredLimits(streams, streams.status(present.name()), limits).ofGroups());
         } else {
             String noun = present.retention().untilAcknowledged() ? JOB : "message";
             losses.add(ofAllMessages(streams, present.name(), limits, null, noun));
         }
-        for (SubscriptionDefinition group : present.subscriptions()) {
+        for (GroupDefinition group : present.groups()) {
             // A stream of its later jobs gets these limits when the group moves there.
-            for (SubscriptionDefinition.Change change : group.changes()) {
+            for (GroupDefinition.Change change : group.changes()) {
                 losses.add(
                         ofAllMessages(
                                 streams, change.stream(), limits, group.group(), "later job"));
@@ -193,9 +193,9 @@ final class LoweredLimits {
         boolean exactCuts =
                 cuts.length == 1
                         || !limits.limitsSize()
-                        || (limits.maxBytes() == 0 && status.subscriptions().size() == 1);
+                        || (limits.maxBytes() == 0 && status.groups().size() == 1);
         List<Loss> losses = new ArrayList<>();
-        for (SubscriptionStatus each : status.subscriptions()) {
+        for (GroupStatus each : status.groups()) {
             SubscriptionFilter group = each.definition().group();
             boolean readsAll =
                     status.definition().topics().stream()
@@ -206,7 +206,7 @@ final class LoweredLimits {
         return losses;
     }
 
-    private long jobsBeforeCuts(SubscriptionStatus group) {
+    private long jobsBeforeCuts(GroupStatus group) {
         long jobs = 0;
         try {
             for (Progress each : group.partitions()) {
@@ -222,7 +222,7 @@ final class LoweredLimits {
         }
     }
 
-    private long jobsBefore(long offset, SubscriptionStatus group, Progress progress)
+    private long jobsBefore(long offset, GroupStatus group, Progress progress)
             throws StreamException {
         if (progress.lag() == ends[progress.partition()] - progress.position()
                 && group.definition().change() == null) {
@@ -236,7 +236,7 @@ final class LoweredLimits {
 
     private boolean isAvailable() {
         return status.partitions().size() == cuts.length
-                && status.subscriptions().stream()
+                && status.groups().stream()
                         .allMatch(each -> each.partitions().size() == cuts.length);
     }
 
@@ -270,7 +270,7 @@ final class LoweredLimits {
 
     private long firstNeeded(PartitionStatus partition) {
         long first =
-                status.subscriptions().stream()
+                status.groups().stream()
                         .flatMap(each -> each.partitions().stream())
                         .filter(each -> each.partition() == partition.partition())
                         .mapToLong(Progress::position)

@@ -5,10 +5,10 @@ import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.change.RetiredStreams;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupDefinition.FormerStream;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
 import io.rotamq.core.stream.model.TopicFilters;
 import io.rotamq.core.stream.purge.LetterOrigin;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
@@ -32,8 +32,8 @@ final class PurgeScope {
     final String name;
     final RoutingKey rule;
     private final Catalog catalog;
-    private final List<SubscriptionDefinition> groups = new ArrayList<>();
-    private final List<SubscriptionDefinition> otherGroups = new ArrayList<>();
+    private final List<GroupDefinition> groups = new ArrayList<>();
+    private final List<GroupDefinition> otherGroups = new ArrayList<>();
     private final Map<Long, StreamDefinition> related = new TreeMap<>();
 
     private PurgeScope(Catalog catalog, long id, String name, RoutingKey rule) {
@@ -43,7 +43,7 @@ final class PurgeScope {
         this.rule = rule;
         catalog.find(name).ifPresent(named -> related.put(id, named));
         for (StreamDefinition stream : catalog.streams()) {
-            stream.subscriptions().forEach(group -> addIfRelated(stream, group));
+            stream.groups().forEach(group -> addIfRelated(stream, group));
         }
     }
 
@@ -67,7 +67,7 @@ final class PurgeScope {
                 .map(each -> new PurgeScope(catalog, each.id(), name, each.key()));
     }
 
-    private void addIfRelated(StreamDefinition stream, SubscriptionDefinition group) {
+    private void addIfRelated(StreamDefinition stream, GroupDefinition group) {
         List<StreamDefinition> own = new ArrayList<>(List.of(stream));
         own.addAll(catalog.laterStreams(group));
         if (own.stream().anyMatch(each -> each.id() == id)
@@ -89,7 +89,7 @@ final class PurgeScope {
     private boolean isSpared(StreamDefinition stream) {
         boolean storesNothing = stream.isRetiring() || RetiredStreams.isRetired(stream);
         return stream.id() != id
-                && (!groups.containsAll(stream.subscriptions())
+                && (!groups.containsAll(stream.groups())
                         || hadOtherGroups(stream.id())
                         || !(storesNothing || stream.topics().stream().allMatch(this::isOfAGroup)));
     }
@@ -194,7 +194,7 @@ final class PurgeScope {
     }
 
     /** Whether the operator may have meant this group. */
-    private boolean hasTheName(SubscriptionDefinition other) {
+    private boolean hasTheName(GroupDefinition other) {
         return other.share().equals(name)
                 || other.formerStreams().stream().anyMatch(each -> each.name().equals(name));
     }

@@ -3,11 +3,11 @@ package io.rotamq.server.stream;
 import io.rotamq.api.BlockingCall;
 import io.rotamq.api.consent.Loss;
 import io.rotamq.core.stream.Streams;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupDefinition.FormerStream;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
 import io.rotamq.core.stream.model.TopicFilters;
 import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.core.stream.seek.SeekResult;
@@ -52,11 +52,11 @@ public record Seeks(Streams streams, StreamService service) {
                 BlockingCall.of(
                         then -> streams.move(stream.name(), group, partition, request, then));
         List<String> warnings = new ArrayList<>(missingJobs(stream, group, request, result));
-        stream.subscription(group)
+        stream.group(group)
                 .ifPresent(
                         each -> warnings.addAll(beforeChanges(stream, each, request.position())));
         if (request.position().equals(Position.LATEST)
-                && stream.subscription(group).map(SubscriptionDefinition::change).isPresent()) {
+                && stream.group(group).map(GroupDefinition::change).isPresent()) {
             warnings.add(
                     "the group is changing, and keeps the jobs from after the change (%d); to drop those too, repeat this when the change has ended"
                             .formatted(later));
@@ -76,7 +76,7 @@ public record Seeks(Streams streams, StreamService service) {
 
     /** Names the former streams that a position reaches back into. */
     private List<String> beforeChanges(
-            StreamDefinition stream, SubscriptionDefinition group, Position to) {
+            StreamDefinition stream, GroupDefinition group, Position to) {
         List<String> warnings = new ArrayList<>();
         for (FormerStream former : group.streamsBefore(stream.id())) {
             boolean reached =

@@ -2,11 +2,11 @@ package io.rotamq.server.stream;
 
 import io.rotamq.api.MetricsSink;
 import io.rotamq.api.MetricsSource;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.SlotStatus;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.server.metrics.CardinalityLimit;
 import io.rotamq.server.metrics.LabelValues;
 import java.util.ArrayList;
@@ -14,17 +14,17 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The metrics of each stream and durable subscription. */
+/** The metrics of each stream and durable group. */
 public final class StreamMetrics implements MetricsSource {
     private static final Logger LOG = LoggerFactory.getLogger(StreamMetrics.class);
 
     private static final double MILLIS = 1_000;
 
     private final StreamService streams;
-    private final CardinalityLimit<Subscription> limit =
-            new CardinalityLimit<>(Subscription::name, each -> each.status().lag());
+    private final CardinalityLimit<StreamGroup> limit =
+            new CardinalityLimit<>(StreamGroup::name, each -> each.status().lag());
 
-    private record Subscription(String stream, SubscriptionStatus status) {
+    private record StreamGroup(String stream, GroupStatus status) {
         String name() {
             return status.definition().group().toString();
         }
@@ -44,15 +44,15 @@ public final class StreamMetrics implements MetricsSource {
     }
 
     private void report(MetricsSink sink, List<StreamStatus> statuses) {
-        List<Subscription> all = new ArrayList<>();
+        List<StreamGroup> all = new ArrayList<>();
         for (StreamStatus stream : statuses) {
             String name = stream.definition().name();
             stream(sink.with("stream", name), stream);
             slots(sink.with("stream", name), streams.slotStatus(name));
-            stream.subscriptions().forEach(each -> all.add(new Subscription(name, each)));
+            stream.groups().forEach(each -> all.add(new StreamGroup(name, each)));
         }
-        List<Subscription> selected = limit.select(all);
-        selected.forEach(each -> subscription(sink, each.stream(), each.status()));
+        List<StreamGroup> selected = limit.select(all);
+        selected.forEach(each -> group(sink, each.stream(), each.status()));
         sink.gauge(
                 "rotamq_stream_subscriptions_omitted",
                 "Durable groups without series of their own because of the cardinality limit",
@@ -101,8 +101,8 @@ public final class StreamMetrics implements MetricsSource {
         }
     }
 
-    private static void subscription(MetricsSink scrape, String stream, SubscriptionStatus status) {
-        SubscriptionDefinition definition = status.definition();
+    private static void group(MetricsSink scrape, String stream, GroupStatus status) {
+        GroupDefinition definition = status.definition();
         MetricsSink sink =
                 scrape.prefixed("rotamq_stream_subscription_")
                         .with("stream", stream)

@@ -17,10 +17,10 @@ import io.rotamq.config.settings.StreamOption;
 import io.rotamq.config.settings.StreamOptionViews;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DelayedStream;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** {@code /api/v1/streams}: streams, their messages and their durable subscriptions. */
+/** {@code /api/v1/streams}: streams, their messages and their durable groups. */
 public final class StreamRoutes implements ApiModule {
     private static final String STREAMS = "/api/v1/streams";
     private static final String STREAM = STREAMS + "/{stream}";
@@ -68,7 +68,7 @@ public final class StreamRoutes implements ApiModule {
         MessageRequests messages = new MessageRequests(streams);
         on("GET", STREAM + "/messages", messages::read);
         on("GET", STREAM + "/search", messages::search);
-        on("GET", SUBSCRIPTIONS, this::listSubscriptions);
+        on("GET", SUBSCRIPTIONS, this::listGroups);
         on("POST", SUBSCRIPTIONS, r -> saved(name(r), streams.subscribe(name(r), body(r))));
         on("GET", SUBSCRIPTION, r -> view(name(r), streams.status(name(r), group(r))));
         on("DELETE", SUBSCRIPTION, this::unsubscribe, this::unsubscribeInCopy);
@@ -127,27 +127,27 @@ public final class StreamRoutes implements ApiModule {
         }
         view.put(
                 "subscriptions",
-                stream.subscriptions().stream().map(each -> view(name, each, letters)).toList());
+                stream.groups().stream().map(each -> view(name, each, letters)).toList());
         return view;
     }
 
-    private Map<String, Object> view(String stream, SubscriptionStatus subscription) {
-        return view(stream, subscription, streams.deadLetters().counts());
+    private Map<String, Object> view(String stream, GroupStatus group) {
+        return view(stream, group, streams.deadLetters().counts());
     }
 
     private Map<String, Object> view(
-            String stream, SubscriptionStatus subscription, DeadLetterService.Counts letters) {
-        SubscriptionFilter group = subscription.definition().group();
-        Map<String, Object> view = StreamViews.of(subscription);
+            String stream, GroupStatus status, DeadLetterService.Counts letters) {
+        SubscriptionFilter group = status.definition().group();
+        Map<String, Object> view = StreamViews.of(status);
         view.put("dead-letters", letters.of(group));
         view.put("dead-letters-complete", letters.complete());
         view.put("declared-in-file", streams.isInFile(stream, group));
         return view;
     }
 
-    private Map<String, Object> saved(String stream, SubscriptionStatus subscription) {
-        Map<String, Object> view = view(stream, subscription);
-        List<String> warnings = DeadLetterProblems.warnings(subscription);
+    private Map<String, Object> saved(String stream, GroupStatus group) {
+        Map<String, Object> view = view(stream, group);
+        List<String> warnings = DeadLetterProblems.warnings(group);
         if (!warnings.isEmpty()) {
             view.put("warnings", warnings);
         }
@@ -164,13 +164,12 @@ public final class StreamRoutes implements ApiModule {
                 each -> view(each, letters));
     }
 
-    private Map<String, ?> listSubscriptions(ApiRequest request)
-            throws StreamException, ApiException {
+    private Map<String, ?> listGroups(ApiRequest request) throws StreamException, ApiException {
         DeadLetterService.Counts letters = streams.deadLetters().counts();
         return OptionalPaging.page(
                 request,
                 "subscriptions",
-                streams.status(name(request)).subscriptions(),
+                streams.status(name(request)).groups(),
                 each -> each.definition().group().toString(),
                 each -> view(name(request), each, letters));
     }
@@ -235,8 +234,7 @@ public final class StreamRoutes implements ApiModule {
         StreamService copy = copy(request);
         String name = request.path("stream");
         String filter = request.query("filter").orElse(null);
-        copy.unsubscribe(
-                name, copy.definition(name).subscription(request.path("share"), filter).group());
+        copy.unsubscribe(name, copy.definition(name).group(request.path("share"), filter).group());
     }
 
     /** The stream of delayed messages has no dry run, and can be deleted only when it is empty. */
@@ -259,7 +257,7 @@ public final class StreamRoutes implements ApiModule {
 
     private SubscriptionFilter group(ApiRequest request) throws StreamException {
         return streams.definition(name(request))
-                .subscription(request.path("share"), request.query("filter").orElse(null))
+                .group(request.path("share"), request.query("filter").orElse(null))
                 .group();
     }
 

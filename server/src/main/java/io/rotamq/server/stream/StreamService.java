@@ -16,16 +16,16 @@ import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.memory.DispatchBudget;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DelayedStream;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.SlotStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import io.rotamq.server.stream.conversion.SubscriptionPatch;
+import io.rotamq.server.stream.conversion.GroupPatch;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -83,7 +83,7 @@ public final class StreamService {
     /** The changing group whose later jobs a stream collects. */
     Optional<SubscriptionFilter> reservedFor(String name) {
         return Optional.ofNullable(streams.catalog().reservedStreams().get(name))
-                .map(SubscriptionDefinition::group);
+                .map(GroupDefinition::group);
     }
 
     /** Whether the configuration file declares the stream, so that it cannot be changed here. */
@@ -91,9 +91,9 @@ public final class StreamService {
         return file.find(name).isPresent();
     }
 
-    /** The same for one of its subscriptions. */
+    /** The same for one of its groups. */
     public boolean isInFile(String name, SubscriptionFilter group) {
-        return file.find(name).flatMap(stream -> stream.subscription(group)).isPresent();
+        return file.find(name).flatMap(stream -> stream.group(group)).isPresent();
     }
 
     StreamSearch search(String name, StreamSearch.Query query) throws StreamException {
@@ -116,8 +116,8 @@ public final class StreamService {
                 .getFirst();
     }
 
-    public SubscriptionStatus status(String name, SubscriptionFilter group) throws StreamException {
-        return status(name).subscriptions().stream()
+    public GroupStatus status(String name, SubscriptionFilter group) throws StreamException {
+        return status(name).groups().stream()
                 .filter(each -> each.definition().group().equals(group))
                 .findFirst()
                 .orElseThrow(() -> gone(group));
@@ -170,7 +170,7 @@ public final class StreamService {
                     Catalog merged = current.merge(next);
                     return listed == null
                             ? merged
-                            : merged.with(withSubscriptions(merged.get(name), listed));
+                            : merged.with(withGroups(merged.get(name), listed));
                 });
         log(LOG).info("Updated stream {}", name);
         return status(name);
@@ -216,16 +216,16 @@ public final class StreamService {
         return streams.slotStatus(name);
     }
 
-    /** Creates the listed subscriptions, or changes what the list names of them. */
-    private StreamDefinition withSubscriptions(StreamDefinition stream, Object listed)
+    /** Creates the listed groups, or changes what the list names of them. */
+    private StreamDefinition withGroups(StreamDefinition stream, Object listed)
             throws StreamException {
-        List<SubscriptionDefinition> parsed =
+        List<GroupDefinition> parsed =
                 StreamOptions.stream(
                                 StreamOptions.describe(stream), Map.of("subscriptions", listed))
-                        .subscriptions();
+                        .groups();
         StreamDefinition next = stream;
         for (int i = 0; i < parsed.size(); i++) {
-            SubscriptionDefinition old = stream.subscription(parsed.get(i).group()).orElse(null);
+            GroupDefinition old = stream.group(parsed.get(i).group()).orElse(null);
             Map<?, ?> options = new LinkedHashMap<>((Map<?, ?>) ((List<?>) listed).get(i));
             // As in the file, the start counts only at creation.
             options.remove("start");
@@ -233,7 +233,7 @@ public final class StreamService {
                     next.with(
                             old == null
                                     ? parsed.get(i)
-                                    : SubscriptionPatch.toStore(streams, old, stream, options));
+                                    : GroupPatch.toStore(streams, old, stream, options));
         }
         return next;
     }
@@ -246,7 +246,7 @@ public final class StreamService {
         }
         StreamStatus last = status(name);
         Map<SubscriptionFilter, Long> jobs = new LinkedHashMap<>();
-        for (SubscriptionStatus each : last.subscriptions()) {
+        for (GroupStatus each : last.groups()) {
             SubscriptionFilter group = each.definition().group();
             jobs.put(group, each.lag() + LaterJobs.read(streams, this, group).count());
         }
@@ -268,18 +268,18 @@ public final class StreamService {
         }
     }
 
-    /** Creates a subscription; its filter may be left out if the stream has only one. */
-    public SubscriptionStatus subscribe(String name, Map<?, ?> request) throws StreamException {
+    /** Creates a group; its filter may be left out if the stream has only one. */
+    public GroupStatus subscribe(String name, Map<?, ?> request) throws StreamException {
         StreamDefinition stream = definition(name);
         Map<String, Object> implied = new LinkedHashMap<>();
         implied.put("type", stream.defaultType().label());
         if (stream.topics().size() == 1) {
             implied.put("filter", stream.topics().getFirst());
         }
-        SubscriptionDefinition added = StreamOptions.subscription(implied, request);
+        GroupDefinition added = StreamOptions.group(implied, request);
         change(
                 current -> {
-                    if (named(current, name).subscription(added.group()).isPresent()) {
+                    if (named(current, name).group(added.group()).isPresent()) {
                         throw StreamException.conflict(
                                 "subscription "
                                         + added.group()
@@ -292,15 +292,14 @@ public final class StreamService {
         return status(name, added.group());
     }
 
-    public SubscriptionStatus updateSubscription(
-            String name, SubscriptionFilter group, Map<?, ?> request) throws StreamException {
+    public GroupStatus updateGroup(String name, SubscriptionFilter group, Map<?, ?> request)
+            throws StreamException {
         refuseIfInFile(name, group);
         change(
                 current -> {
                     StreamDefinition stream = named(current, name);
-                    SubscriptionDefinition old = subscription(current, name, group);
-                    SubscriptionDefinition next =
-                            SubscriptionPatch.toStore(streams, old, stream, request);
+                    GroupDefinition old = group(current, name, group);
+                    GroupDefinition next = GroupPatch.toStore(streams, old, stream, request);
                     return current.with(stream.with(next));
                 });
         return status(name, group);
@@ -317,18 +316,16 @@ public final class StreamService {
     /** Refuses a group that has left the stream, and so would outlive its deletion. */
     public static StreamDefinition without(Catalog catalog, String name, SubscriptionFilter group)
             throws StreamException {
-        return named(catalog, name).without(subscription(catalog, name, group).group());
+        return named(catalog, name).without(group(catalog, name, group).group());
     }
 
-    public SubscriptionStatus pause(String name, SubscriptionFilter group, boolean paused)
+    public GroupStatus pause(String name, SubscriptionFilter group, boolean paused)
             throws StreamException {
         change(
                 current ->
                         current.with(
                                 named(current, name)
-                                        .with(
-                                                subscription(current, name, group)
-                                                        .withPaused(paused))));
+                                        .with(group(current, name, group).withPaused(paused))));
         return status(name, group);
     }
 
@@ -361,9 +358,9 @@ public final class StreamService {
         BlockingCall.<Catalog>of(then -> streams.change(change, then));
     }
 
-    private static SubscriptionDefinition subscription(
-            Catalog catalog, String name, SubscriptionFilter group) throws StreamException {
-        return named(catalog, name).subscription(group).orElseThrow(() -> gone(group));
+    private static GroupDefinition group(Catalog catalog, String name, SubscriptionFilter group)
+            throws StreamException {
+        return named(catalog, name).group(group).orElseThrow(() -> gone(group));
     }
 
     private static StreamException gone(SubscriptionFilter group) {

@@ -4,11 +4,11 @@ import io.rotamq.api.MessageViews;
 import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GateOptions;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupDefinition.FormerStream;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.server.stream.conversion.GroupConversion;
 import java.time.Instant;
@@ -16,7 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Streams, subscriptions and stored messages as the admin API shows them. */
+/** Streams, groups and stored messages as the admin API shows them. */
 public final class StreamViews {
     private static final double MILLIS = 1_000;
 
@@ -32,14 +32,14 @@ public final class StreamViews {
         view.put("offsets", stream.partitions().stream().map(StreamViews::offsets).toList());
         view.put("unavailable-partitions", stream.unavailablePartitions());
         view.put("unreachable", stream.unreachable());
-        view.put("subscriptions", stream.subscriptions().stream().map(StreamViews::of).toList());
+        view.put("subscriptions", stream.groups().stream().map(StreamViews::of).toList());
         return view;
     }
 
-    public static Map<String, Object> of(SubscriptionStatus subscription) {
-        Map<String, Object> view = StreamOptions.describe(subscription.definition());
-        view.put("paused", subscription.definition().paused());
-        SubscriptionDefinition definition = subscription.definition();
+    public static Map<String, Object> of(GroupStatus group) {
+        Map<String, Object> view = StreamOptions.describe(group.definition());
+        view.put("paused", group.definition().paused());
+        GroupDefinition definition = group.definition();
         if (!definition.formerStreams().isEmpty()) {
             view.put(
                     "former-streams",
@@ -58,17 +58,16 @@ public final class StreamViews {
                                                     each.filter().toString()))
                             .toList());
         }
-        view.put("consumers", subscription.workers());
-        view.put("lag", subscription.lag());
-        view.put("in-flight", subscription.inFlight());
-        view.put("oldest-unacknowledged-seconds", subscription.oldestAge() / MILLIS);
-        view.put("blocked-keys", subscription.blockedKeys());
+        view.put("consumers", group.workers());
+        view.put("lag", group.lag());
+        view.put("in-flight", group.inFlight());
+        view.put("oldest-unacknowledged-seconds", group.oldestAge() / MILLIS);
+        view.put("blocked-keys", group.blockedKeys());
         Map<String, Long> counts = new LinkedHashMap<>();
-        subscription
-                .counts()
+        group.counts()
                 .forEach((counter, count) -> counts.put(counter.label().replace('_', '-'), count));
         view.put("counts", counts);
-        view.put("cursors", subscription.partitions().stream().map(StreamViews::cursor).toList());
+        view.put("cursors", group.partitions().stream().map(StreamViews::cursor).toList());
         return view;
     }
 
@@ -103,7 +102,7 @@ public final class StreamViews {
     public static Map<String, Object> of(GroupConversion.Outcome outcome) {
         Map<String, Object> view = new LinkedHashMap<>();
         view.put("stream", StreamOptions.describe(outcome.stream()));
-        view.put("subscription", StreamOptions.describe(outcome.subscription()));
+        view.put("subscription", StreamOptions.describe(outcome.definition()));
         view.put("stream-created", outcome.streamCreated());
         view.put("dry-run", outcome.dryRun());
         view.put("warnings", outcome.warnings());
@@ -123,7 +122,7 @@ public final class StreamViews {
         return view;
     }
 
-    private static Map<String, Object> cursor(SubscriptionStatus.Progress progress) {
+    private static Map<String, Object> cursor(GroupStatus.Progress progress) {
         Map<String, Object> view = new LinkedHashMap<>();
         view.put("partition", progress.partition());
         view.put("position", progress.position());

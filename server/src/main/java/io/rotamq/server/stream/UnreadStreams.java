@@ -3,11 +3,11 @@ package io.rotamq.server.stream;
 import io.rotamq.config.lint.Problem;
 import io.rotamq.core.stream.change.RetiredStreams;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupDefinition.FormerStream;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,7 @@ public final class UnreadStreams {
 
     /** Each stream is reported with the group that was the last to leave it. */
     public static List<Problem> leftBy(
-            SubscriptionDefinition group, Catalog catalog, StreamService service) {
+            GroupDefinition group, Catalog catalog, StreamService service) {
         return group.formerStreams().stream()
                 .filter(each -> lastDeparture(catalog, each.id()).equals(Optional.of(each)))
                 .flatMap(each -> each.in(catalog).stream())
@@ -28,7 +28,7 @@ public final class UnreadStreams {
 
     static Optional<Problem> problem(Catalog catalog, StreamDefinition stream, boolean inFile) {
         Retention limits = stream.retention();
-        if (!stream.subscriptions().isEmpty()
+        if (!stream.groups().isEmpty()
                 || limits.maxAge() > 0
                 || limits.limitsSize()
                 || RetiredStreams.isRetired(stream)

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.config.lint.Problem;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupStatus;
+import io.rotamq.core.stream.model.GroupStatus.BlockedKeys;
+import io.rotamq.core.stream.model.GroupStatus.Failing;
+import io.rotamq.core.stream.model.GroupStatus.Progress;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.Position;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.core.stream.model.SubscriptionStatus.BlockedKeys;
-import io.rotamq.core.stream.model.SubscriptionStatus.Failing;
-import io.rotamq.core.stream.model.SubscriptionStatus.Progress;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -44,13 +44,13 @@ class FailingJobsWarningTest {
     }
 
     private static List<Problem> problems(long oldestJob, Failing... byPartition) {
-        SubscriptionStatus status =
-                new SubscriptionStatus(
-                        new SubscriptionDefinition(
+        GroupStatus status =
+                new GroupStatus(
+                        new GroupDefinition(
                                 1,
                                 NAME.share(),
                                 NAME.subscription().filter(),
-                                SubscriptionType.KEY_SHARED,
+                                GroupType.KEY_SHARED,
                                 Position.EARLIEST,
                                 GroupOptions.DURABLE,
                                 false),

@@ -13,7 +13,7 @@ import io.rotamq.core.stream.idle.WorkerActivity;
 import io.rotamq.core.stream.lease.LeaseLeader;
 import io.rotamq.core.stream.lease.LocalLeases;
 import io.rotamq.core.stream.model.Callback;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,17 +27,17 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents the local workers of a share group as the workers of a durable subscription. The group
- * ends with its last session and may begin again, so it is looked up after each change. Owned by
- * the stream's shard, but for the calls of {@link GroupSource}.
+ * Presents the local workers of a group as the workers of a durable group. The group ends with its
+ * last session and may begin again, so it is looked up after each change. Owned by the stream's
+ * shard, but for the calls of {@link GroupSource}.
  */
 public final class GroupBinding implements GroupSource, WorkerPool {
     public static final String NEEDS_QOS_1 =
             "a durable group needs an acknowledgement of each job: subscribe with QoS 1";
 
     /**
-     * How long deliveries from before the binding can hold the subscription up while no worker
-     * completes one.
+     * How long deliveries from before the binding can hold the group up while no worker completes
+     * one.
      */
     private static final long MAX_DRAIN_MILLIS = 30_000;
 
@@ -71,18 +71,17 @@ public final class GroupBinding implements GroupSource, WorkerPool {
     private long queuedUntil;
 
     /** Not yet bound to its group. */
-    public GroupBinding(GroupHost host, SubscriptionDefinition subscription, EventLoop loop) {
+    public GroupBinding(GroupHost host, GroupDefinition group, EventLoop loop) {
         this.host = host;
-        this.filter = subscription.group();
-        this.finishesBacklog = subscription.backlog() == SubscriptionDefinition.Backlog.NONE;
+        this.filter = group.group();
+        this.finishesBacklog = group.backlog() == GroupDefinition.Backlog.NONE;
         this.draining = finishesBacklog;
         this.loop = loop;
     }
 
     /** From now on live publishes bypass the group; any thread. */
-    public static GroupBinding bind(
-            GroupHost host, SubscriptionDefinition subscription, EventLoop loop) {
-        GroupBinding binding = new GroupBinding(host, subscription, loop);
+    public static GroupBinding bind(GroupHost host, GroupDefinition group, EventLoop loop) {
+        GroupBinding binding = new GroupBinding(host, group, loop);
         host.routes().sources().bind(binding.filter.toString(), binding);
         binding.draining &= host.routes().group(binding.filter) != null;
         if (binding.draining) {

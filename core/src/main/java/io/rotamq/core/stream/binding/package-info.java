@@ -1,4 +1,4 @@
-/** Presents the workers of a group as the workers of its durable subscription. */
+/** Presents the workers of a group as the workers of its durable group. */
 @NullMarked
 package io.rotamq.core.stream.binding;
 

@@ -15,7 +15,7 @@ public interface ChangeNodes {
     record Answers(List<ChangeReport> reports, List<String> silent, List<String> missing) {}
 
     /** Asks for {@link RunningChanges#report}. */
-    void ask(long subscription, boolean save, Consumer<Answers> then);
+    void ask(long groupId, boolean save, Consumer<Answers> then);
 
     /**
      * This node has just learned of a change, and its earlier records are on their way. Until

@@ -3,14 +3,14 @@ package io.rotamq.core.stream.change;
 import io.rotamq.core.stream.change.ChangeReport.Part;
 import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupDefinition.Change;
+import io.rotamq.core.stream.model.GroupDefinition.FormerStream;
 import io.rotamq.core.stream.model.PendingChange;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition.Change;
-import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ public final class ChangePlan {
                                 () ->
                                         StreamException.notFound(
                                                 name + " has been deleted or changed"));
-        SubscriptionDefinition group = stream.subscription(name).orElseThrow();
+        GroupDefinition group = stream.group(name).orElseThrow();
         NewDefinition present = NewDefinition.of(catalog, stream, group);
         if (group.change() == null ? wanted.storesLike(present) : wanted.equals(present)) {
             return catalog;
@@ -84,7 +84,7 @@ public final class ChangePlan {
                             null));
             begun = begun.with(next);
         }
-        SubscriptionDefinition changing =
+        GroupDefinition changing =
                 group.withChange(group.formerFilters(), Change.of(changes)).withoutUnusedAffinity();
         begun = begun.with(stream.with(changing));
         begun = stays ? begun : retireIfLeft(begun, stream.name());
@@ -113,29 +113,28 @@ public final class ChangePlan {
                     "stream %1$s has the option sequence, whose checkpoints cannot move to another stream. Remove it with rotamq streams update %1$s --sequence none, change the group, and then give the option to its new stream"
                             .formatted(stream.name()));
         }
-        Optional<SubscriptionDefinition> busy = stream.importing().or(() -> unsealed(stream));
+        Optional<GroupDefinition> busy = stream.importing().or(() -> unsealed(stream));
         if (busy.isPresent()) {
             throw busy(busy.get(), stream);
         }
     }
 
-    private static Optional<SubscriptionDefinition> unsealed(StreamDefinition stream) {
+    private static Optional<GroupDefinition> unsealed(StreamDefinition stream) {
         return stream.leaving().filter(each -> !changeOf(each).isSealed());
     }
 
-    /** A record can name only one subscription that skips it. */
-    static StreamException busy(SubscriptionDefinition other, StreamDefinition stream) {
+    /** A record can name only one group that skips it. */
+    static StreamException busy(GroupDefinition other, StreamDefinition stream) {
         return StreamException.conflict(
                 "%s is moving into or out of stream %s; try again in a moment"
                         .formatted(other.group(), stream.name()));
     }
 
-    private static void checkFree(
-            Catalog catalog, SubscriptionDefinition group, SubscriptionFilter name)
+    private static void checkFree(Catalog catalog, GroupDefinition group, SubscriptionFilter name)
             throws StreamException {
-        Optional<SubscriptionDefinition> other =
+        Optional<GroupDefinition> other =
                 catalog.serving(name)
-                        .flatMap(stream -> stream.subscription(name))
+                        .flatMap(stream -> stream.group(name))
                         .or(() -> catalog.reserving(name))
                         .filter(each -> each.id() != group.id());
         if (other.isPresent()) {
@@ -149,12 +148,12 @@ public final class ChangePlan {
     static Catalog retireIfLeft(Catalog catalog, String name) {
         StreamDefinition stream = catalog.find(name).orElse(null);
         if (stream == null
-                || stream.subscriptions().stream().anyMatch(each -> each.change() == null)
+                || stream.groups().stream().anyMatch(each -> each.change() == null)
                 || !goesWithItsGroups(catalog, stream)) {
             return catalog;
         }
         StreamDefinition retiring = stream;
-        for (SubscriptionDefinition group : stream.subscriptions()) {
+        for (GroupDefinition group : stream.groups()) {
             Change old = changeOf(group);
             Change next =
                     new Change(
@@ -170,7 +169,7 @@ public final class ChangePlan {
             return false;
         }
         StreamDefinition empty = stream;
-        for (SubscriptionDefinition group : stream.subscriptions()) {
+        for (GroupDefinition group : stream.groups()) {
             empty = empty.without(group.group());
         }
         try {
@@ -183,7 +182,7 @@ public final class ChangePlan {
 
     /** The number rises, so that a dead letter's origin never names a later stream of its group. */
     private static String nextName(
-            Catalog catalog, StreamDefinition stream, SubscriptionDefinition group) {
+            Catalog catalog, StreamDefinition stream, GroupDefinition group) {
         String stem = new Catalog(List.of()).freeName(group.share(), "-");
         Matcher numbered =
                 Pattern.compile(Pattern.quote(stem) + "([0-9]{1,8})").matcher(stream.name());
@@ -199,7 +198,7 @@ public final class ChangePlan {
         return catalog.find(name).isPresent()
                 || catalog.formerStreams().stream().anyMatch(each -> each.name().equals(name))
                 || catalog.streams().stream()
-                        .flatMap(each -> each.subscriptions().stream())
+                        .flatMap(each -> each.groups().stream())
                         .anyMatch(each -> each.share().equals(name));
     }
 
@@ -208,17 +207,17 @@ public final class ChangePlan {
             throws StreamException {
         Catalog moved = catalog;
         StreamDefinition stream = moved.serving(name).orElseThrow();
-        SubscriptionDefinition group = stream.subscription(name).orElseThrow();
+        GroupDefinition group = stream.group(name).orElseThrow();
         while (group.change() != null) {
             moved = move(moved, stream, group);
             moved.resolve(previous, () -> 0);
             stream = moved.get(changeOf(group).stream());
-            group = stream.subscriptions().getFirst();
+            group = stream.groups().getFirst();
         }
     }
 
     /** The change could end in the middle of a replay, whose jobs would then overlap later ones. */
-    public static void checkReplay(SubscriptionDefinition group) throws StreamException {
+    public static void checkReplay(GroupDefinition group) throws StreamException {
         if (group.change() != null) {
             throw StreamException.conflict(
                     group.group()
@@ -253,8 +252,8 @@ public final class ChangePlan {
                                         new JobId(each.streamId(), each.index(), each.end() - 1)
                                                 .toString())
                         .toList();
-        SubscriptionDefinition group = change.group();
-        SubscriptionDefinition leaving = group;
+        GroupDefinition group = change.group();
+        GroupDefinition leaving = group;
         for (int i = 0; i < change.index(); i++) {
             leaving = leaving.afterFirstChange();
         }
@@ -282,7 +281,7 @@ public final class ChangePlan {
      * workers may have subscribed with it.
      */
     private static Catalog skip(Catalog catalog, PendingChange change) {
-        SubscriptionDefinition group = change.group();
+        GroupDefinition group = change.group();
         List<Change> changes = new ArrayList<>(group.changes());
         Change out = changes.remove(change.index());
         Change in = changes.get(change.index() - 1);
@@ -297,14 +296,14 @@ public final class ChangePlan {
                 group.withChange(List.copyOf(former), Change.of(changes)));
     }
 
-    private static Catalog replace(Catalog catalog, SubscriptionDefinition group) {
+    private static Catalog replace(Catalog catalog, GroupDefinition group) {
         return catalog.with(catalog.serving(group.group()).orElseThrow().with(group));
     }
 
     /** Moves the group to its next stream, once it is known which of them have jobs. */
-    static Catalog complete(Catalog catalog, long subscription) throws StreamException {
+    static Catalog complete(Catalog catalog, long groupId) throws StreamException {
         for (StreamDefinition stream : catalog.streams()) {
-            SubscriptionDefinition group = stream.subscription(subscription).orElse(null);
+            GroupDefinition group = stream.group(groupId).orElse(null);
             if (group != null && group.change() != null && group.changes().getLast().isSealed()) {
                 return move(catalog, stream, group);
             }
@@ -313,8 +312,7 @@ public final class ChangePlan {
     }
 
     /** The next stream gets the options that the group and its present stream have by now. */
-    private static Catalog move(
-            Catalog catalog, StreamDefinition stream, SubscriptionDefinition group)
+    private static Catalog move(Catalog catalog, StreamDefinition stream, GroupDefinition group)
             throws StreamException {
         Change change = changeOf(group);
         StreamDefinition next = catalog.get(change.stream());
@@ -332,9 +330,7 @@ public final class ChangePlan {
                                         List.of(group.afterFirstChange()),
                                         stream.gate(),
                                         next.slots()));
-        return change.retires() && stream.subscriptions().size() == 1
-                ? retire(moved, stream)
-                : moved;
+        return change.retires() && stream.groups().size() == 1 ? retire(moved, stream) : moved;
     }
 
     private static Catalog retire(Catalog catalog, StreamDefinition old) {
@@ -349,7 +345,7 @@ public final class ChangePlan {
                 catalog.streams().stream().filter(each -> !each.name().equals(name)).toList());
     }
 
-    static Change changeOf(SubscriptionDefinition group) {
+    static Change changeOf(GroupDefinition group) {
         return Objects.requireNonNull(group.change());
     }
 }

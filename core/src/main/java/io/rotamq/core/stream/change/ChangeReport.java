@@ -1,9 +1,9 @@
 package io.rotamq.core.stream.change;
 
 import io.rotamq.core.stream.model.GateFigure;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
 import java.util.ArrayList;
@@ -31,12 +31,12 @@ public record ChangeReport(boolean flushed, boolean sealed, List<Part> partition
     public record Part(int index, long end, long streamId, boolean finished) {}
 
     static ChangeReport of(
-            boolean flushed, SourceStream source, StreamStatus stream, long subscription) {
+            boolean flushed, SourceStream source, StreamStatus stream, long groupId) {
         Map<Integer, Long> ends = new HashMap<>();
         stream.partitions().forEach(each -> ends.put(each.partition(), each.end()));
         List<Part> parts = new ArrayList<>();
         boolean sealed = false;
-        if (subscription == stream.definition().id()) {
+        if (groupId == stream.definition().id()) {
             // The group does not read this stream yet.
             stream.partitions()
                     .forEach(
@@ -49,11 +49,11 @@ public record ChangeReport(boolean flushed, boolean sealed, List<Part> partition
                                                             each.partition(), each.end() - 1),
                                                     false)));
         }
-        for (SubscriptionStatus group : stream.subscriptions()) {
-            SubscriptionDefinition.Change change = group.definition().change();
-            if (group.definition().id() == subscription && change != null) {
+        for (GroupStatus group : stream.groups()) {
+            GroupDefinition.Change change = group.definition().change();
+            if (group.definition().id() == groupId && change != null) {
                 sealed = change.isSealed();
-                for (SubscriptionStatus.Progress each : group.partitions()) {
+                for (GroupStatus.Progress each : group.partitions()) {
                     int index = each.partition();
                     long end = Objects.requireNonNull(ends.get(index));
                     parts.add(

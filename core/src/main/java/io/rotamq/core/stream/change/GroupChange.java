@@ -143,7 +143,7 @@ final class GroupChange {
         }
     }
 
-    /** The identifier of the group's present subscription. */
+    /** The identifier of the group's present group. */
     long group() {
         return group;
     }

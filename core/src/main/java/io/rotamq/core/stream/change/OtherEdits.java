@@ -1,11 +1,11 @@
 package io.rotamq.core.stream.change;
 
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupDefinition.Change;
+import io.rotamq.core.stream.model.GroupDefinition.FormerStream;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition.Change;
-import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +23,7 @@ public final class OtherEdits {
     public static Catalog carry(Catalog edited, Catalog previous) throws StreamException {
         Catalog next = edited;
         for (StreamDefinition old : previous.streams()) {
-            for (SubscriptionDefinition group : old.subscriptions()) {
+            for (GroupDefinition group : old.groups()) {
                 if (group.change() != null
                         || !group.formerFilters().isEmpty()
                         || !group.formerStreams().isEmpty()
@@ -36,11 +36,10 @@ public final class OtherEdits {
     }
 
     private static Catalog carry(
-            Catalog edited, Catalog previous, StreamDefinition old, SubscriptionDefinition group)
+            Catalog edited, Catalog previous, StreamDefinition old, GroupDefinition group)
             throws StreamException {
         StreamDefinition stream = edited.find(old.name()).orElse(null);
-        SubscriptionDefinition now =
-                stream == null ? null : stream.subscription(group.group()).orElse(null);
+        GroupDefinition now = stream == null ? null : stream.group(group.group()).orElse(null);
         Change change = group.change();
         if (stream == null || now == null) {
             return withoutStreamsOf(group, edited);
@@ -68,7 +67,7 @@ public final class OtherEdits {
         return next;
     }
 
-    private static Catalog withoutStreamsOf(SubscriptionDefinition deleted, Catalog edited) {
+    private static Catalog withoutStreamsOf(GroupDefinition deleted, Catalog edited) {
         Set<String> gone = new HashSet<>();
         deleted.changes().forEach(each -> gone.add(each.stream()));
         List<Long> needed = edited.formerStreams().stream().map(FormerStream::id).toList();
@@ -81,7 +80,7 @@ public final class OtherEdits {
     }
 
     private static void checkUndisturbed(
-            Catalog next, Catalog previous, StreamDefinition stream, SubscriptionDefinition group)
+            Catalog next, Catalog previous, StreamDefinition stream, GroupDefinition group)
             throws StreamException {
         Change change = ChangePlan.changeOf(group);
         StreamDefinition old = previous.get(stream.name());
@@ -94,8 +93,7 @@ public final class OtherEdits {
             }
         }
         boolean captures =
-                stream.subscriptions().stream()
-                                .anyMatch(each -> old.subscription(each.group()).isEmpty())
+                stream.groups().stream().anyMatch(each -> old.group(each.group()).isEmpty())
                         || stream.clientSubscriptions()
                         || !stream.topics().equals(old.topics());
         if ((change.retires() && captures) || stream.gate().sequence() != null) {

@@ -4,10 +4,10 @@ import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GateOptions;
+import io.rotamq.core.stream.model.GroupDefinition.FormerStream;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.HashMap;
 import java.util.List;
@@ -62,7 +62,7 @@ public final class RetiredStreams {
 
     /** Also true of a stream whose jobs wait between two changes. */
     public static boolean isRetired(StreamDefinition stream) {
-        return stream.subscriptions().isEmpty() && stream.topics().equals(unusedTopics(stream));
+        return stream.groups().isEmpty() && stream.topics().equals(unusedTopics(stream));
     }
 
     private static List<TopicFilter> unusedTopics(StreamDefinition stream) {

@@ -8,12 +8,12 @@ import io.rotamq.core.stream.conversion.TargetStream;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GroupCounts;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupDefinition.Change;
+import io.rotamq.core.stream.model.GroupDefinition.FormerStream;
 import io.rotamq.core.stream.model.PendingChange;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition.Change;
-import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -100,12 +100,12 @@ public final class RunningChanges {
     }
 
     /** What a worker with a former filter is told. */
-    public static String redirection(SubscriptionDefinition group) {
+    public static String redirection(GroupDefinition group) {
         return "the group's filter has changed: subscribe to '%s', or use rotamq work --group"
                 .formatted(group.changed().group());
     }
 
-    /** Whether the share name and filter stay bound, although their subscription has ended. */
+    /** Whether the share name and filter stay bound, although their group has ended. */
     public static boolean continues(Catalog after, SubscriptionFilter group) {
         return after.serving(group).isPresent() || after.reserving(group).isPresent();
     }
@@ -115,13 +115,13 @@ public final class RunningChanges {
         return currentNames;
     }
 
-    /** The same for all the subscriptions that a group has, one after another, by its changes. */
-    public GroupCounts counts(SubscriptionDefinition group) {
+    /** The same for all the groups that a group has, one after another, by its changes. */
+    public GroupCounts counts(GroupDefinition group) {
         return counts.computeIfAbsent(group.firstId(), _ -> new GroupCounts());
     }
 
     /** The nodes that the changes of a group are waiting for. */
-    public List<String> awaited(SubscriptionDefinition group) {
+    public List<String> awaited(GroupDefinition group) {
         return running.values().stream()
                 .filter(each -> each.group() == group.id())
                 .flatMap(each -> each.awaited().stream())
@@ -130,8 +130,8 @@ public final class RunningChanges {
     }
 
     /** This node's report for another. Called and answered on the shard of the group's stream. */
-    public void report(long subscription, boolean save, Callback<ChangeReport> then) {
-        GroupChange change = running.get(subscription);
+    public void report(long groupId, boolean save, Callback<ChangeReport> then) {
+        GroupChange change = running.get(groupId);
         if (change == null) {
             then.failed(StreamException.notFound("this node knows of no such change"));
         } else {
@@ -150,7 +150,7 @@ public final class RunningChanges {
         for (FormerStream left : after.formerStreams()) {
             if (isNews(left, before)) {
                 running.values().forEach(each -> each.ended(left.name()));
-                if (!running.containsKey(left.subscription())) {
+                if (!running.containsKey(left.groupId())) {
                     left.in(after)
                             .map(streams)
                             .ifPresent(each -> then.add(() -> abandonRecords(each)));
@@ -179,8 +179,8 @@ public final class RunningChanges {
         counts.keySet()
                 .retainAll(
                         after.streams().stream()
-                                .flatMap(each -> each.subscriptions().stream())
-                                .map(SubscriptionDefinition::firstId)
+                                .flatMap(each -> each.groups().stream())
+                                .map(GroupDefinition::firstId)
                                 .collect(Collectors.toSet()));
         then.add(reserve(after));
         then.add(() -> retired.follow(after, host.loop(0)));
@@ -201,7 +201,7 @@ public final class RunningChanges {
             Catalog after,
             Function<StreamDefinition, Local> streams) {
         Change change = pending.change();
-        SubscriptionDefinition group = pending.group();
+        GroupDefinition group = pending.group();
         GroupChange known = running.get(pending.id());
         if (known != null) {
             return change.isSealed() ? known::seal : () -> {};
@@ -223,15 +223,15 @@ public final class RunningChanges {
         return () -> added.start(hold, published ? local.nodes() : null);
     }
 
-    /** A subscription has ended; if that completes a change, the group has another by now. */
-    private Runnable left(SubscriptionDefinition group, Catalog after) {
+    /** A group has ended; if that completes a change, the group has another by now. */
+    private Runnable left(GroupDefinition group, Catalog after) {
         SubscriptionFilter name = group.group();
         if (!continues(after, name)) {
             return () -> {};
         }
         boolean retyped =
                 after.serving(name)
-                        .flatMap(stream -> stream.subscription(name))
+                        .flatMap(stream -> stream.group(name))
                         .filter(next -> next.type() != group.type())
                         .isPresent();
         boolean returns = after.reserving(name).filter(next -> isComing(name, next)).isPresent();
@@ -255,7 +255,7 @@ public final class RunningChanges {
         };
     }
 
-    private static boolean isComing(SubscriptionFilter name, SubscriptionDefinition group) {
+    private static boolean isComing(SubscriptionFilter name, GroupDefinition group) {
         return group.changes().stream().anyMatch(each -> each.filter().equals(name.filter()));
     }
 
@@ -271,7 +271,7 @@ public final class RunningChanges {
         Map<SubscriptionFilter, ReservedFilter> next = new HashMap<>();
         Map<String, String> names = new HashMap<>();
         for (StreamDefinition stream : after.streams()) {
-            for (SubscriptionDefinition group : stream.subscriptions()) {
+            for (GroupDefinition group : stream.groups()) {
                 for (SubscriptionFilter name : group.otherNames()) {
                     boolean coming = isComing(name, group);
                     next.put(

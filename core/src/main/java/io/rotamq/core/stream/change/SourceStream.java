@@ -24,5 +24,5 @@ public interface SourceStream {
     long streamId(int partition, long offset);
 
     /** Call it before the ends are read, so that the gates can tell which ids lie beyond them. */
-    void fence(long subscription, Callback<List<Boolean>> then);
+    void fence(long groupId, Callback<List<Boolean>> then);
 }

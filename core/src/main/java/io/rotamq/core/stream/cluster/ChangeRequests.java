@@ -51,9 +51,8 @@ final class ChangeRequests implements ChangeNodes {
     }
 
     @Override
-    public void ask(long subscription, boolean save, Consumer<Answers> then) {
-        Encoder question =
-                new Encoder().number(RequestHandler.CHANGE).number(subscription).flag(save);
+    public void ask(long groupId, boolean save, Consumer<Answers> then) {
+        Encoder question = new Encoder().number(RequestHandler.CHANGE).number(groupId).flag(save);
         Callback.<StreamPeer, Optional<Reply>>all(
                 List.copyOf(peers.all()),
                 (peer, done) ->

@@ -9,9 +9,9 @@ import io.rotamq.core.stream.change.RunningChanges;
 import io.rotamq.core.stream.conversion.Cutover;
 import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.RecordRange;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
 import io.rotamq.core.stream.peer.PeerMessage;
@@ -20,7 +20,7 @@ import io.rotamq.core.stream.peer.PeerMessage.Appended;
 import io.rotamq.core.stream.peer.PeerMessage.CatalogApplied;
 import io.rotamq.core.stream.peer.PeerMessage.CatalogUpdate;
 import io.rotamq.core.stream.peer.PeerMessage.Claims;
-import io.rotamq.core.stream.peer.PeerMessage.OfSubscription;
+import io.rotamq.core.stream.peer.PeerMessage.OfGroup;
 import io.rotamq.core.stream.peer.PeerMessage.Purged;
 import io.rotamq.core.stream.peer.PeerMessage.Refusal;
 import io.rotamq.core.stream.peer.PeerMessage.Reply;
@@ -28,7 +28,7 @@ import io.rotamq.core.stream.peer.PeerMessage.Request;
 import io.rotamq.core.stream.peer.PeerMessage.Sizes;
 import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
-import io.rotamq.core.stream.remote.ClusterSubscription;
+import io.rotamq.core.stream.remote.ClusterGroup;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -66,7 +66,7 @@ final class ClusterStream {
     private final RequestHandler handler;
     private final ChangeRequests changes;
     private final List<AppendForwarder> forwarders = new ArrayList<>();
-    private final Map<Long, ClusterSubscription> subscriptions = new LinkedHashMap<>();
+    private final Map<Long, ClusterGroup> groups = new LinkedHashMap<>();
     private final Set<Integer> purged = new HashSet<>();
     private volatile StreamDefinition definition;
     private long nextReport;
@@ -143,30 +143,27 @@ final class ClusterStream {
         tick();
     }
 
-    /**
-     * Applies a definition; the callback follows the first commit of the added subscriptions'
-     * cursors.
-     */
+    /** Applies a definition; the callback follows the first commit of the added groups' cursors. */
     void update(
             StreamDefinition next,
-            Map<Long, ClusterSubscription> added,
+            Map<Long, ClusterGroup> added,
             @Nullable Cutover cutover,
             Callback<List<Long>> then) {
         StreamDefinition previous = definition;
         definition = next;
-        for (SubscriptionDefinition old : previous.subscriptions()) {
-            SubscriptionDefinition now = next.subscription(old.id()).orElse(null);
+        for (GroupDefinition old : previous.groups()) {
+            GroupDefinition now = next.group(old.id()).orElse(null);
             if (now == null) {
-                Objects.requireNonNull(subscriptions.remove(old.id())).stop();
+                Objects.requireNonNull(groups.remove(old.id())).stop();
                 owned.unsubscribe(old, ignored());
             } else if (!now.equals(old)) {
-                Objects.requireNonNull(subscriptions.get(old.id())).update(now);
+                Objects.requireNonNull(groups.get(old.id())).update(now);
             }
         }
-        subscriptions.putAll(added);
+        groups.putAll(added);
         added.forEach(
                 (id, each) -> {
-                    SubscriptionDefinition defined = next.subscription(id).orElseThrow();
+                    GroupDefinition defined = next.group(id).orElseThrow();
                     owned.subscribe(
                             defined, true, Cutover.of(cutover, defined), each::start, ignored());
                 });
@@ -175,12 +172,12 @@ final class ClusterStream {
         leaders.update(next);
     }
 
-    void askImports(long subscription, Callback<List<ImportProgress>> then) {
+    void askImports(long groupId, Callback<List<ImportProgress>> then) {
         if (!peers.all().stream().map(StreamPeer::node).toList().containsAll(node.owners().get())) {
             then.done(List.of(ImportProgress.UNKNOWN));
             return;
         }
-        Encoder question = new Encoder().number(RequestHandler.IMPORT).number(subscription);
+        Encoder question = new Encoder().number(RequestHandler.IMPORT).number(groupId);
         Callback.<StreamPeer, ImportProgress>all(
                 peers.all().stream().filter(peer -> !peer.node().equals(node.name())).toList(),
                 (peer, done) ->
@@ -198,7 +195,7 @@ final class ClusterStream {
     }
 
     void withdrawWorkers() {
-        subscriptions.values().forEach(ClusterSubscription::stop);
+        groups.values().forEach(ClusterGroup::stop);
     }
 
     /** With the places that the stream had last, which this node may not have seen. */
@@ -219,7 +216,7 @@ final class ClusterStream {
 
     private void stopServing() {
         withdrawWorkers();
-        subscriptions.clear();
+        groups.clear();
         forwarders.forEach(AppendForwarder::close);
         owned.stop();
     }
@@ -234,7 +231,7 @@ final class ClusterStream {
     }
 
     private void peersChanged() {
-        subscriptions.values().forEach(ClusterSubscription::peersChanged);
+        groups.values().forEach(ClusterGroup::peersChanged);
         forwarders.forEach(AppendForwarder::send);
     }
 
@@ -242,10 +239,10 @@ final class ClusterStream {
         switch (message) {
             case Append batch -> leaders.receive(from, batch);
             case Appended reply -> forwarders.get(reply.partition()).receive(from, reply);
-            case OfSubscription each -> {
-                ClusterSubscription subscription = subscriptions.get(each.subscription());
-                if (subscription != null) {
-                    subscription.receive(from, each);
+            case OfGroup each -> {
+                ClusterGroup group = groups.get(each.groupId());
+                if (group != null) {
+                    group.receive(from, each);
                 }
             }
             case Claims claims -> {
@@ -282,7 +279,7 @@ final class ClusterStream {
         forwarders.forEach(each -> each.tick(now));
         capture.checkWriters();
         reports.tick(now, leaders.uncommitted());
-        subscriptions.values().forEach(each -> each.tick(now));
+        groups.values().forEach(each -> each.tick(now));
         if ((now >= nextReport || owned.retention().isReportDue()) && !closed) {
             nextReport = now + REPORT_MILLIS;
             report();

@@ -20,14 +20,14 @@ import io.rotamq.core.stream.jobs.JobReply;
 import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.SlotStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.move.SlotPlanner;
 import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.purge.PurgeReply;
@@ -133,7 +133,7 @@ public final class ClusterStreams implements StreamBackend {
         Catalog trial = change.apply(before).resolve(before, () -> 0);
         checkLeases(trial);
         for (StreamDefinition next : trial.streams()) {
-            for (SubscriptionDefinition added : before.missing(next)) {
+            for (GroupDefinition added : before.missing(next)) {
                 checks.add(startCheck(next, added.start()));
             }
         }
@@ -157,7 +157,7 @@ public final class ClusterStreams implements StreamBackend {
         List<String> older = cluster.nodesBelow(ConnectionLease.FEATURE_LEVEL);
         boolean set =
                 after.streams().stream()
-                        .flatMap(each -> each.subscriptions().stream())
+                        .flatMap(each -> each.groups().stream())
                         .anyMatch(each -> !each.options().isDefault(GroupOption.LEASE));
         if (set && !older.isEmpty()) {
             throw StreamException.conflict(
@@ -195,11 +195,11 @@ public final class ClusterStreams implements StreamBackend {
     @Override
     public void seek(
             StreamDefinition stream,
-            SubscriptionDefinition subscription,
+            GroupDefinition group,
             List<Integer> partitions,
             SeekRequest request,
             Callback<SeekResult> then) {
-        operate(stream, each -> each.seek(stream, subscription.id(), partitions, request, then));
+        operate(stream, each -> each.seek(stream, group.id(), partitions, request, then));
     }
 
     @Override
@@ -285,7 +285,7 @@ public final class ClusterStreams implements StreamBackend {
                                                         own.definition(),
                                                         own.appended(),
                                                         own.partitions(),
-                                                        own.subscriptions().stream()
+                                                        own.groups().stream()
                                                                 .map(this::withLocalWorkers)
                                                                 .toList(),
                                                         List.of(),
@@ -293,9 +293,9 @@ public final class ClusterStreams implements StreamBackend {
                                                         own.keys()))));
     }
 
-    private SubscriptionStatus withLocalWorkers(SubscriptionStatus status) {
+    private GroupStatus withLocalWorkers(GroupStatus status) {
         Set<String> remote = Set.copyOf(remoteWorkers(status.definition()));
-        return new SubscriptionStatus(
+        return new GroupStatus(
                 status.definition(),
                 status.workers().stream().filter(each -> !remote.contains(each)).toList(),
                 status.partitions(),
@@ -303,8 +303,8 @@ public final class ClusterStreams implements StreamBackend {
     }
 
     @Override
-    public List<String> remoteWorkers(SubscriptionDefinition subscription) {
-        return node.running.remoteWorkers(subscription);
+    public List<String> remoteWorkers(GroupDefinition group) {
+        return node.running.remoteWorkers(group);
     }
 
     @Override

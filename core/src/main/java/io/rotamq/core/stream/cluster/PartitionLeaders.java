@@ -139,7 +139,7 @@ final class PartitionLeaders {
                 Callback.of(_ -> then.run(), _ -> then.run()));
     }
 
-    /** In a later task, which follows those that send the subscriptions' pending results. */
+    /** In a later task, which follows those that send the groups' pending results. */
     void answerFence(Callback<Encoder> reply) {
         loop.execute(() -> reply.done(new Encoder()));
     }

@@ -140,13 +140,13 @@ final class RemoteOperations {
     /** Checks all partitions before it moves any. */
     void seek(
             StreamDefinition stream,
-            long subscription,
+            long groupId,
             List<Integer> partitions,
             SeekRequest seek,
             Callback<SeekResult> then) {
         BiConsumer<Map.Entry<StreamPeer, List<Integer>>, Callback<SeekResult>> move =
                 (leader, done) -> {
-                    Encoder out = request(RequestHandler.SEEK).number(subscription);
+                    Encoder out = request(RequestHandler.SEEK).number(groupId);
                     requests.ask(
                             leader.getKey(),
                             seek.writeTo(out.integers(leader.getValue())),

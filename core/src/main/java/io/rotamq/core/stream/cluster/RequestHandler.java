@@ -9,11 +9,11 @@ import io.rotamq.core.stream.gate.IdQuery;
 import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
 import io.rotamq.core.stream.peer.StatusCodec;
@@ -70,7 +70,7 @@ final class RequestHandler {
                 case STATUS -> status(reply);
                 case SEEK ->
                         owned.seek(
-                                subscription(definition.get(), in),
+                                group(definition.get(), in),
                                 partitions(in),
                                 SeekRequest.read(position(in), in),
                                 reply.after(result -> reply.done(result.writeTo(new Encoder()))));
@@ -153,9 +153,9 @@ final class RequestHandler {
         return owned.partitions(in.list(in::integer));
     }
 
-    private static SubscriptionDefinition subscription(StreamDefinition stream, Decoder in)
+    private static GroupDefinition group(StreamDefinition stream, Decoder in)
             throws StreamException {
-        return stream.subscription(in.number())
+        return stream.group(in.number())
                 .orElseThrow(() -> StreamException.notFound("the group has been deleted"));
     }
 

@@ -8,9 +8,9 @@ import io.rotamq.core.stream.change.RunningChanges;
 import io.rotamq.core.stream.conversion.Cutover;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.remote.ClusterSubscription;
+import io.rotamq.core.stream.remote.ClusterGroup;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -26,7 +26,7 @@ final class RunningStreams {
     private final Streams streams;
     private final ClusterStream.NodeContext node;
     private final Consumer<ClusterStream> introduce;
-    private final Map<Long, ClusterSubscription> subscriptions = new ConcurrentHashMap<>();
+    private final Map<Long, ClusterGroup> groups = new ConcurrentHashMap<>();
     private Map<Long, CatalogRecord> applied = Map.of();
 
     /**
@@ -45,9 +45,9 @@ final class RunningStreams {
     }
 
     /** Any thread. */
-    List<String> remoteWorkers(SubscriptionDefinition definition) {
-        ClusterSubscription subscription = subscriptions.get(definition.id());
-        return subscription == null ? List.of() : subscription.remoteWorkers();
+    List<String> remoteWorkers(GroupDefinition definition) {
+        ClusterGroup group = groups.get(definition.id());
+        return group == null ? List.of() : group.remoteWorkers();
     }
 
     /** Groups get live messages again before capturing ends, and the reverse. */
@@ -134,19 +134,19 @@ final class RunningStreams {
             then.done(List.of());
             return;
         }
-        Map<Long, ClusterSubscription> added = new LinkedHashMap<>();
+        Map<Long, ClusterGroup> added = new LinkedHashMap<>();
         Map<String, GroupBinding> bindings = new LinkedHashMap<>();
         List<GroupBinding> live = new ArrayList<>();
-        for (SubscriptionDefinition each : before.missing(record.stream())) {
+        for (GroupDefinition each : before.missing(record.stream())) {
             GroupBinding binding = new GroupBinding(streams.host(), each, stream.loop);
             bindings.put(each.group().toString(), binding);
             if (Cutover.of(cutover, each) != null) {
                 live.add(binding);
                 binding.expectForwarded();
             }
-            added.put(each.id(), new ClusterSubscription(each, stream.peers, binding, stream.loop));
+            added.put(each.id(), new ClusterGroup(each, stream.peers, binding, stream.loop));
         }
-        subscriptions.putAll(added);
+        groups.putAll(added);
         // Posted first, so that "latest" lies before every message that bypasses the group.
         stream.post(() -> stream.update(record.stream(), added, cutover, then));
         bindings.forEach(streams.host().routes().sources()::bind);
@@ -158,8 +158,8 @@ final class RunningStreams {
         }
     }
 
-    private void unbind(SubscriptionDefinition removed, Catalog after) {
-        subscriptions.remove(removed.id());
+    private void unbind(GroupDefinition removed, Catalog after) {
+        groups.remove(removed.id());
         streams.imports().remove(removed);
         if (!RunningChanges.continues(after, removed.group())) {
             streams.host().routes().sources().unbind(removed.group().toString());

@@ -54,7 +54,7 @@ final class ServedPartition {
                         claim.accept(epoch);
                     }
                 };
-        // A subscription that fails to open keeps trying, and must not hold up publishers.
+        // A group that fails to open keeps trying, and must not hold up publishers.
         owned.attach(partition, Callback.of(_ -> opened.run(), _ -> opened.run()));
     }
 

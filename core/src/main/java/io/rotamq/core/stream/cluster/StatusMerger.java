@@ -1,13 +1,13 @@
 package io.rotamq.core.stream.cluster;
 
 import io.rotamq.core.stream.model.GateFigure;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.KeySample;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamStatus;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.peer.StreamPeers;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -46,7 +46,7 @@ record StatusMerger(StreamDefinition stream, StreamPeers peers, Map<String, Stre
                 stream,
                 parts.values().stream().mapToLong(StreamStatus::appended).sum(),
                 List.copyOf(partitions.values()),
-                stream.subscriptions().stream().map(this::subscription).toList(),
+                stream.groups().stream().map(this::group).toList(),
                 List.copyOf(unreachable),
                 gate,
                 parts.values().stream()
@@ -54,14 +54,14 @@ record StatusMerger(StreamDefinition stream, StreamPeers peers, Map<String, Stre
                         .reduce(KeySample.NONE, KeySample::plus));
     }
 
-    private SubscriptionStatus subscription(SubscriptionDefinition definition) {
+    private GroupStatus group(GroupDefinition definition) {
         Set<String> workers = new LinkedHashSet<>();
-        Map<Integer, SubscriptionStatus.Progress> partitions = new TreeMap<>();
-        Map<SubscriptionCounter, Long> counts = new EnumMap<>(SubscriptionCounter.class);
+        Map<Integer, GroupStatus.Progress> partitions = new TreeMap<>();
+        Map<GroupCounter, Long> counts = new EnumMap<>(GroupCounter.class);
         List<JobStatus> jobs = new ArrayList<>();
         parts.forEach(
                 (node, part) -> {
-                    for (SubscriptionStatus status : part.subscriptions()) {
+                    for (GroupStatus status : part.groups()) {
                         if (status.definition().id() == definition.id()) {
                             workers.addAll(status.workers());
                             jobs.add(status.jobs());
@@ -74,7 +74,7 @@ record StatusMerger(StreamDefinition stream, StreamPeers peers, Map<String, Stre
                         }
                     }
                 });
-        return new SubscriptionStatus(
+        return new GroupStatus(
                 definition,
                 List.copyOf(workers),
                 List.copyOf(partitions.values()),

@@ -9,7 +9,7 @@ import io.rotamq.core.share.MessageStore;
 import io.rotamq.core.source.BacklogSink;
 import io.rotamq.core.strategy.Message;
 import io.rotamq.core.stream.binding.GroupHost;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ final class BacklogAppender implements BacklogSink {
     private final GroupHost host;
     private final TargetStream stream;
     private final SubscriptionFilter group;
-    private final long subscription;
+    private final long groupId;
     private final EventLoop loop;
     private final List<Item> batch = new ArrayList<>();
     private long batchBytes;
@@ -48,11 +48,11 @@ final class BacklogAppender implements BacklogSink {
         }
     }
 
-    BacklogAppender(GroupHost host, TargetStream stream, SubscriptionDefinition subscription) {
+    BacklogAppender(GroupHost host, TargetStream stream, GroupDefinition definition) {
         this.host = host;
         this.stream = stream;
-        this.group = subscription.group();
-        this.subscription = subscription.id();
+        this.group = definition.group();
+        this.groupId = definition.id();
         this.loop = host.loop(host.routes().ownerOf(group));
     }
 
@@ -66,7 +66,7 @@ final class BacklogAppender implements BacklogSink {
         requestDispatch();
     }
 
-    /** The subscription has been deleted. Any thread. */
+    /** The group has been deleted. Any thread. */
     void close() {
         closed = true;
         requestDispatch();
@@ -78,8 +78,8 @@ final class BacklogAppender implements BacklogSink {
     }
 
     @Override
-    public long subscription() {
-        return subscription;
+    public long groupId() {
+        return groupId;
     }
 
     @Override
@@ -109,11 +109,7 @@ final class BacklogAppender implements BacklogSink {
         long now = loop.now();
         for (Item item : List.copyOf(batch)) {
             stream.appendFor(
-                    subscription,
-                    item.message,
-                    now,
-                    loop.index(),
-                    stored -> appended(item, stored));
+                    groupId, item.message, now, loop.index(), stored -> appended(item, stored));
         }
     }
 

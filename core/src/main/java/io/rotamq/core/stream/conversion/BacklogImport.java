@@ -9,20 +9,20 @@ import io.rotamq.core.stream.binding.BacklogPlaceholder;
 import io.rotamq.core.stream.binding.GroupBinding;
 import io.rotamq.core.stream.binding.GroupHost;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupDefinition.Backlog;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition.Backlog;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's part in moving a plain group's backlog into the stream of its durable subscription.
+ * This node's part in moving a plain group's backlog into the stream of its durable group.
  *
  * <ol>
- *   <li>While the catalog says {@link Backlog#IMPORTING}, publishes join the backlog, and the
- *       subscription skips their records. A {@link BacklogAppender} takes the backlog in the plain
- *       group's order.
+ *   <li>While the catalog says {@link Backlog#IMPORTING}, publishes join the backlog, and the group
+ *       skips their records. A {@link BacklogAppender} takes the backlog in the plain group's
+ *       order.
  *   <li>When little is left on all nodes, any of them changes the catalog to {@link
  *       Backlog#IMPORTED}.
  *   <li>Publishes then bypass the group, behind an {@link ImportGate} until nothing is left.
@@ -75,7 +75,7 @@ public final class BacklogImport {
         Nodes NONE = (_, then) -> then.done(List.of());
 
         /** Called and answered on the stream's shard. */
-        void ask(long subscription, Callback<List<ImportProgress>> then);
+        void ask(long groupId, Callback<List<ImportProgress>> then);
     }
 
     /**
@@ -86,23 +86,23 @@ public final class BacklogImport {
             GroupHost host,
             ImportCatalog catalog,
             TargetStream stream,
-            SubscriptionDefinition subscription,
+            GroupDefinition definition,
             Nodes others) {
         this.catalog = catalog;
         this.host = host;
         this.stream = stream;
         this.loop = stream.loop();
-        this.group = subscription.group();
+        this.group = definition.group();
         this.others = others;
-        this.appender = new BacklogAppender(host, stream, subscription);
-        this.importing = subscription.backlog() == Backlog.IMPORTING;
+        this.appender = new BacklogAppender(host, stream, definition);
+        this.importing = definition.backlog() == Backlog.IMPORTING;
         host.routes().divert(group, appender, importing);
         this.placeholder = host.routes().admitPlaceholder(group, true);
         this.live = placeholder.group();
     }
 
     /**
-     * @param cutover the subscription has no start until that has released its records
+     * @param cutover the group has no start until that has released its records
      */
     void start(@Nullable Cutover cutover) {
         loop.execute(
@@ -128,7 +128,7 @@ public final class BacklogImport {
     }
 
     /** Call it before the next catalog is installed. */
-    void update(SubscriptionDefinition next) {
+    void update(GroupDefinition next) {
         if (importing && next.backlog() == Backlog.IMPORTED) {
             gate = new ImportGate(stream, group.toString(), loop);
             importing = false;
@@ -149,7 +149,7 @@ public final class BacklogImport {
         appender.start();
     }
 
-    /** The subscription has been deleted, or the node stops. */
+    /** The group has been deleted, or the node stops. */
     void close() {
         closed = true;
         host.routes().divert(group, null, false);
@@ -171,7 +171,7 @@ public final class BacklogImport {
                 Callback.of(
                         own ->
                                 others.ask(
-                                        appender.subscription(),
+                                        appender.groupId(),
                                         Callback.of(
                                                 all ->
                                                         polled(
@@ -246,7 +246,7 @@ public final class BacklogImport {
                 () -> loop.execute(() -> loop.schedule(loop.now() + 1_000, () -> changing = false));
         try {
             catalog.change(
-                    current -> current.withImported(group, appender.subscription()),
+                    current -> current.withImported(group, appender.groupId()),
                     Callback.of(_ -> {}, _ -> retry.run()));
         } catch (StreamException e) {
             retry.run();

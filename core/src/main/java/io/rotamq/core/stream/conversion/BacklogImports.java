@@ -3,17 +3,17 @@ package io.rotamq.core.stream.conversion;
 import io.rotamq.core.stream.binding.GroupHost;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupDefinition.Backlog;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition.Backlog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which subscriptions import a backlog, and keeps this node's imports. Any thread. */
+/** Decides which groups import a backlog, and keeps this node's imports. Any thread. */
 public final class BacklogImports {
     private final GroupHost host;
     private final ImportCatalog catalog;
@@ -29,12 +29,11 @@ public final class BacklogImports {
         List<StreamDefinition> marked = new ArrayList<>();
         for (StreamDefinition stream : next.streams()) {
             StreamDefinition old = previous.find(stream.name()).orElse(null);
-            // A record can name only one subscription that skips it.
+            // A record can name only one group that skips it.
             boolean free = old == null || old.importing().isEmpty();
             StreamDefinition changed = stream;
-            for (SubscriptionDefinition each : stream.subscriptions()) {
-                SubscriptionDefinition known =
-                        old == null ? null : old.subscription(each.group()).orElse(null);
+            for (GroupDefinition each : stream.groups()) {
+                GroupDefinition known = old == null ? null : old.group(each.group()).orElse(null);
                 if (known != null) {
                     changed =
                             changed.with(
@@ -54,7 +53,7 @@ public final class BacklogImports {
     }
 
     /** One that replays a stream would get the backlog behind newer records. */
-    private boolean continuesPlainGroup(SubscriptionDefinition added, boolean newStream) {
+    private boolean continuesPlainGroup(GroupDefinition added, boolean newStream) {
         return (newStream || added.start() instanceof Position.Latest)
                 && host.routes().group(added.group()) != null;
     }
@@ -64,7 +63,7 @@ public final class BacklogImports {
      * catalog is installed.
      */
     public void prepare(StreamDefinition next, TargetStream capture, BacklogImport.Nodes others) {
-        for (SubscriptionDefinition each : next.subscriptions()) {
+        for (GroupDefinition each : next.groups()) {
             BacklogImport known = running.get(each.id());
             if (known != null) {
                 known.update(each);
@@ -74,15 +73,15 @@ public final class BacklogImports {
         }
     }
 
-    /** Starts the import of a new subscription, if it has one, once its group is bound. */
-    public void start(SubscriptionDefinition added, @Nullable Cutover cutover) {
+    /** Starts the import of a new group, if it has one, once its group is bound. */
+    public void start(GroupDefinition added, @Nullable Cutover cutover) {
         BacklogImport prepared = running.get(added.id());
         if (prepared != null) {
             prepared.start(cutover);
         }
     }
 
-    public void remove(SubscriptionDefinition removed) {
+    public void remove(GroupDefinition removed) {
         BacklogImport known = running.remove(removed.id());
         if (known != null) {
             known.close();
@@ -90,14 +89,14 @@ public final class BacklogImports {
     }
 
     /** That of all nodes. */
-    public ImportProgress progress(SubscriptionDefinition subscription) {
-        BacklogImport known = running.get(subscription.id());
+    public ImportProgress progress(GroupDefinition group) {
+        BacklogImport known = running.get(group.id());
         return known == null ? ImportProgress.DONE : known.progress();
     }
 
     /** That of this node, for another. Called and answered on the stream's shard. */
-    public void measure(long subscription, Callback<ImportProgress> then) {
-        BacklogImport known = running.get(subscription);
+    public void measure(long groupId, Callback<ImportProgress> then) {
+        BacklogImport known = running.get(groupId);
         if (known == null) {
             then.done(ImportProgress.UNKNOWN);
         } else {

@@ -6,8 +6,8 @@ import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.stream.binding.GroupHost;
 import io.rotamq.core.stream.log.AppendListener;
 import io.rotamq.core.stream.log.PartitionWriter;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.Position;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * either live or from the stream.
  *
  * <p>From its beginning, publishes bypass the groups, but for one that {@linkplain BacklogImport
- * imports} its backlog. A subscription that starts at {@code latest} needs a <em>cut</em> in each
+ * imports} its backlog. A group that starts at {@code latest} needs a <em>cut</em> in each
  * partition, before which all records were delivered live and after which none was. So new records
  * are held back until the earlier ones are committed, on every node; the ends are then the exact
  * cut. If that cannot be awaited, the cut is where the ends were at the beginning, which may repeat
@@ -37,7 +37,7 @@ public final class Cutover {
     private final TargetStream stream;
     private final GroupHost host;
     private final EventLoop loop;
-    private final List<SubscriptionDefinition> subscriptions;
+    private final List<GroupDefinition> groups;
     private final boolean holds;
     private final List<PartitionWriter> earlier;
     private final List<Runnable> held = new ArrayList<>();
@@ -72,16 +72,16 @@ public final class Cutover {
             TargetStream stream,
             GroupHost host,
             EventLoop loop,
-            List<SubscriptionDefinition> subscriptions,
+            List<GroupDefinition> definitions,
             boolean holds) {
         this.stream = stream;
         this.host = host;
         this.loop = loop;
-        this.subscriptions = subscriptions;
+        this.groups = definitions;
         this.holds = holds;
         Set<String> groups =
-                subscriptions.stream()
-                        .filter(each -> each.backlog() != SubscriptionDefinition.Backlog.IMPORTING)
+                definitions.stream()
+                        .filter(each -> each.backlog() != GroupDefinition.Backlog.IMPORTING)
                         .map(each -> each.group().toString())
                         .collect(Collectors.toSet());
         this.earlier = stream.beginCutover(groups, next -> holds ? new Gate(next) : next);
@@ -90,16 +90,16 @@ public final class Cutover {
     /**
      * Call it before the new catalog is installed, and {@link #start} it once the groups are bound.
      *
-     * @param mayHold false if no cut is needed, whatever the subscriptions' starts
-     * @return null if none of the added subscriptions has a group yet
+     * @param mayHold false if no cut is needed, whatever the groups' starts
+     * @return null if none of the added groups has a group yet
      */
     public static @Nullable Cutover begin(
             TargetStream stream,
             GroupHost host,
             EventLoop loop,
-            List<SubscriptionDefinition> added,
+            List<GroupDefinition> added,
             boolean mayHold) {
-        List<SubscriptionDefinition> moving =
+        List<GroupDefinition> moving =
                 added.stream()
                         .filter(each -> host.routes().group(each.share(), each.filter()) != null)
                         .toList();
@@ -110,15 +110,14 @@ public final class Cutover {
                 : new Cutover(stream, host, loop, moving, mayHold && needsCut);
     }
 
-    /** This cutover if it moves the subscription's group, else null. */
-    public static @Nullable Cutover of(
-            @Nullable Cutover cutover, SubscriptionDefinition subscription) {
-        return cutover != null && cutover.subscriptions.contains(subscription) ? cutover : null;
+    /** This cutover if it moves the group's group, else null. */
+    public static @Nullable Cutover of(@Nullable Cutover cutover, GroupDefinition group) {
+        return cutover != null && cutover.groups.contains(group) ? cutover : null;
     }
 
-    /** The subscriptions' identifiers, which are the same on every node. */
+    /** The groups' identifiers, which are the same on every node. */
     public List<Long> id() {
-        return subscriptions.stream().map(SubscriptionDefinition::id).toList();
+        return groups.stream().map(GroupDefinition::id).toList();
     }
 
     /** Whether it holds records back, and so needs the other nodes. */
@@ -198,7 +197,7 @@ public final class Cutover {
         if (exact) {
             atExactCut.forEach(Runnable::run);
         } else {
-            subscriptions.forEach(
+            groups.forEach(
                     each ->
                             loop.meter()
                                     .event(

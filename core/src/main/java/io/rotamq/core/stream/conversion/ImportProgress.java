@@ -16,7 +16,7 @@ public record ImportProgress(
         long remaining, long jobs, long acknowledged, boolean inTransit, boolean queuing) {
     public static final ImportProgress DONE = new ImportProgress(0, 0, 0, false, false);
 
-    /** That of a node that does not answer, or does not know the subscription yet. */
+    /** That of a node that does not answer, or does not know the group yet. */
     public static final ImportProgress UNKNOWN = new ImportProgress(0, 1, 0, true, true);
 
     public boolean isDone() {

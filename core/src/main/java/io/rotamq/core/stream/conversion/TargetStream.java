@@ -30,9 +30,9 @@ public interface TargetStream {
     void checkWriters();
 
     /**
-     * Stores a queued message for one subscription, with what is left of its expiry.
+     * Stores a queued message for one group, with what is left of its expiry.
      *
      * @param from the calling shard, on which the listener is called later
      */
-    void appendFor(long subscription, Message message, long now, int from, AppendListener listener);
+    void appendFor(long groupId, Message message, long now, int from, AppendListener listener);
 }

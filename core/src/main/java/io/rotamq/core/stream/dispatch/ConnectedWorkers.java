@@ -18,8 +18,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connected workers of a subscription, longest connected first, and whose turn or partition is
- * whose.
+ * The connected workers of a group, longest connected first, and whose turn or partition is whose.
  */
 final class ConnectedWorkers {
     private final @Nullable WorkerState[] active;

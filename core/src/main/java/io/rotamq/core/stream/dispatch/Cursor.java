@@ -24,9 +24,9 @@ import java.util.TreeSet;
 import java.util.function.LongConsumer;
 
 /**
- * The durable progress of a subscription in one partition: how far it has read, which offsets
- * before that are unacknowledged, and their attempts. After a restart those are read again first. A
- * parked job counts like any other, but is not stored here.
+ * The durable progress of a group in one partition: how far it has read, which offsets before that
+ * are unacknowledged, and their attempts. After a restart those are read again first. A parked job
+ * counts like any other, but is not stored here.
  */
 final class Cursor implements PartitionProgress.Position {
     private static final byte VERSION = 1;

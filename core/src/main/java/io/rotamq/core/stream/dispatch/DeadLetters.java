@@ -12,9 +12,9 @@ import io.rotamq.core.stream.failure.RedrivenJob;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.trace.TraceEvent.Field;
 import io.rotamq.core.trace.Tracer;
 import io.rotamq.mqtt.Publish;
@@ -33,10 +33,10 @@ public final class DeadLetters {
     /** The first of the user properties that a dead letter adds to those of the original. */
     public static final String ORIGINAL_STREAM = "original-stream";
 
-    private final SubscriptionContext context;
+    private final GroupContext context;
     private final DeadLetterSink sink;
 
-    DeadLetters(SubscriptionContext context, DeadLetterSink sink) {
+    DeadLetters(GroupContext context, DeadLetterSink sink) {
         this.context = context;
         this.sink = sink;
     }
@@ -146,7 +146,7 @@ public final class DeadLetters {
                 topic,
                 outcome -> {
                     if (outcome == DeadLetterSink.Outcome.PUBLISHED) {
-                        context.count(SubscriptionCounter.DEAD_LETTERED);
+                        context.count(GroupCounter.DEAD_LETTERED);
                         Tracer tracer = context.loop.meter().tracer();
                         if (tracer.isOn()) {
                             DispatchTrace.describe(
@@ -157,7 +157,7 @@ public final class DeadLetters {
                         finish(job, record, id);
                     } else if (outcome == DeadLetterSink.Outcome.UNMATCHED && topic == null) {
                         context.drop(
-                                SubscriptionCounter.DISCARDED,
+                                GroupCounter.DISCARDED,
                                 DropReason.MAX_ATTEMPTS,
                                 event ->
                                         DispatchTrace.describe(
@@ -188,7 +188,7 @@ public final class DeadLetters {
      * stored. A write that fails is repeated without the job, whose letter exists already.
      */
     private void finish(Job job, StreamRecord record, JobId id) {
-        if (context.definition().type() == SubscriptionType.SHARED || job.dispatcher().isClosed()) {
+        if (context.definition().type() == GroupType.SHARED || job.dispatcher().isClosed()) {
             job.finished().run();
         } else {
             job.dispatcher()

@@ -22,7 +22,7 @@ final class DeliveryProperties {
     private static final byte[] PUBLISHER = "publisher".getBytes(UTF_8);
     private static final byte[] PROGRESS = PartitionProgress.PROPERTY.getBytes(UTF_8);
 
-    private final SubscriptionContext context;
+    private final GroupContext context;
     private final PartitionReader reader;
     private final ChangeProperties changes;
     private final byte[] origin;
@@ -37,7 +37,7 @@ final class DeliveryProperties {
 
     private long firstAttemptOf = -1;
 
-    DeliveryProperties(SubscriptionContext context, PartitionReader reader) {
+    DeliveryProperties(GroupContext context, PartitionReader reader) {
         this.context = context;
         this.reader = reader;
         this.changes = new ChangeProperties(context.definition(), context.streamId());

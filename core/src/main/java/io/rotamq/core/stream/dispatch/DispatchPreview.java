@@ -1,19 +1,19 @@
 package io.rotamq.core.stream.dispatch;
 
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a durable subscription would do with a new record of one key and partition.
+ * What a durable group would do with a new record of one key and partition.
  *
  * @param next the worker in charge, or whose turn it is; null if there is none
  * @param blocked whether earlier records would hold it up
  */
 public record DispatchPreview(
-        SubscriptionDefinition subscription,
+        GroupDefinition definition,
         @Nullable Entry next,
         boolean blocked,
         long lag,
@@ -27,9 +27,9 @@ public record DispatchPreview(
             String clientId, @Nullable String node, boolean hasCredit, boolean acceptsKey) {}
 
     static DispatchPreview of(PartitionDispatcher dispatcher, String key, boolean held) {
-        SubscriptionDefinition definition = dispatcher.context.definition();
+        GroupDefinition definition = dispatcher.context.definition();
         ConnectedWorkers workers = dispatcher.context.workers;
-        boolean keyed = definition.type() == SubscriptionType.KEY_SHARED;
+        boolean keyed = definition.type() == GroupType.KEY_SHARED;
         WorkerState next =
                 switch (definition.type()) {
                     case SHARED -> workers.peekNext();

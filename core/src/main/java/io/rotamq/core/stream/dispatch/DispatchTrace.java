@@ -10,15 +10,13 @@ import io.rotamq.core.trace.TraceEvent.Step;
 import io.rotamq.core.trace.Tracer;
 import io.rotamq.mqtt.topic.TopicName;
 
-/**
- * Records a durable subscription's steps in traces. Sends and acknowledgements are the session's.
- */
+/** Records a durable group's steps in traces. Sends and acknowledgements are the session's. */
 final class DispatchTrace {
     private DispatchTrace() {}
 
     static void chose(RecordDelivery delivery, TopicName topic) {
         WorkerConnection to = delivery.worker.worker;
-        SubscriptionContext context = delivery.dispatcher.context;
+        GroupContext context = delivery.dispatcher.context;
         Tracer tracer = context.loop.meter().tracer();
         if (!tracer.watches(topic, to.clientId())) {
             return;
@@ -71,7 +69,7 @@ final class DispatchTrace {
     }
 
     static EventBuilder describe(EventBuilder event, PartitionDispatcher dispatcher, long offset) {
-        SubscriptionContext context = dispatcher.context;
+        GroupContext context = dispatcher.context;
         return event.position(context.stream(), dispatcher.reader.partition.index(), offset)
                 .group(context.definition().group().toString());
     }

@@ -16,15 +16,15 @@ import io.rotamq.core.stream.failure.FailureRun;
 import io.rotamq.core.stream.keys.KeyQueue;
 import io.rotamq.core.stream.keys.RetryRule;
 import io.rotamq.core.stream.lease.LeaseId;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupType;
 import java.util.Objects;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unanswered deliveries of a subscription, oldest first, and what follows when one ends:
+ * The unanswered deliveries of a group, oldest first, and what follows when one ends:
  * acknowledgement, another attempt, or giving up. Rejection, timeout and disconnect share one path.
  */
 final class InFlight {
@@ -38,7 +38,7 @@ final class InFlight {
     /** The longest back-off of a job that keeps ending its worker's connection. */
     private static final long MAX_LOSS_DELAY = 600_000;
 
-    private final SubscriptionContext context;
+    private final GroupContext context;
     private final DeadLetters deadLetters;
     private final ObjLongConsumer<PartitionReader> replay;
     private @Nullable RecordDelivery oldest;
@@ -48,7 +48,7 @@ final class InFlight {
      * @param replay takes a partition back to an offset, as a worker has asked
      */
     InFlight(
-            SubscriptionContext context,
+            GroupContext context,
             DeadLetters deadLetters,
             ObjLongConsumer<PartitionReader> replay) {
         this.replay = replay;
@@ -123,7 +123,7 @@ final class InFlight {
             delivery.dispatcher.endRound();
         }
         if (result.isOverdue()) {
-            context.count(SubscriptionCounter.TIMED_OUT);
+            context.count(GroupCounter.TIMED_OUT);
             fail(delivery, FailureReason.ACK_TIMEOUT, result);
             return;
         }
@@ -131,11 +131,11 @@ final class InFlight {
             case ACKNOWLEDGED -> acknowledged(delivery);
             case REJECTED -> rejected(delivery, result);
             case RETRY, DEAD -> {
-                context.count(SubscriptionCounter.REJECTED);
+                context.count(GroupCounter.REJECTED);
                 fail(delivery, FailureReason.REJECTED, result);
             }
             case TIMED_OUT, UNRESPONSIVE -> {
-                context.count(SubscriptionCounter.TIMED_OUT);
+                context.count(GroupCounter.TIMED_OUT);
 
                 delivery.dispatcher.retries.awaitLateAnswer(delivery);
                 fail(delivery, FailureReason.ACK_TIMEOUT, result);
@@ -158,7 +158,7 @@ final class InFlight {
         delivery.worker.failing = false;
         delivery.dispatcher.reader.progress.done(
                 delivery.offset,
-                context.definition().type() == SubscriptionType.KEY_SHARED
+                context.definition().type() == GroupType.KEY_SHARED
                         ? Objects.requireNonNull(delivery.keyText())
                         : "",
                 delivery.worker.worker.checkpointName());
@@ -177,7 +177,7 @@ final class InFlight {
         boolean awaited = dispatcher.retries.answered(delivery);
         if (!(awaited && ends && dispatcher.reclaim(delivery))) {
             if (kind.isAnswer()) {
-                context.count(SubscriptionCounter.LATE_ACKS);
+                context.count(GroupCounter.LATE_ACKS);
             }
             if (awaited) {
                 routeRetry(delivery);
@@ -222,8 +222,7 @@ final class InFlight {
             return;
         }
         int deliveries = dispatcher.reader.cursor.endAttempt(delivery.offset, false).deliveries();
-        boolean passable =
-                delivery.key != null || context.definition().type() == SubscriptionType.SHARED;
+        boolean passable = delivery.key != null || context.definition().type() == GroupType.SHARED;
         dispatcher.retries.releaseAfter(
                 delivery,
                 afterTimeout && passable ? context.options().retry().delayAfter(deliveries) : 0);
@@ -238,9 +237,9 @@ final class InFlight {
         } else if (delivery.isAdopted()) {
             delivery.dispatcher.release(delivery);
         } else {
-            context.retract(SubscriptionCounter.DELIVERED);
+            context.retract(GroupCounter.DELIVERED);
             if (delivery.dispatcher.reader.cursor.attempts(delivery.offset).deliveries() > 0) {
-                context.retract(SubscriptionCounter.REDELIVERED);
+                context.retract(GroupCounter.REDELIVERED);
             }
             delivery.dispatcher.release(delivery);
         }
@@ -265,11 +264,11 @@ final class InFlight {
     }
 
     private void rejected(RecordDelivery delivery, JobResult result) {
-        context.count(SubscriptionCounter.REJECTED);
+        context.count(GroupCounter.REJECTED);
         switch (context.options().get(GroupOption.ON_REJECT)) {
             case DISCARD -> {
                 context.drop(
-                        SubscriptionCounter.DISCARDED,
+                        GroupCounter.DISCARDED,
                         DropReason.NEGATIVE_ACK,
                         event -> DispatchTrace.describe(event, delivery));
                 delivery.dispatcher.finish(delivery);

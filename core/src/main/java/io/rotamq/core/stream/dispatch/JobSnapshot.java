@@ -7,7 +7,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One job of a durable subscription at one moment.
+ * One job of a durable group at one moment.
  *
  * @param offset where it is now, which differs from its id's after a redrive
  * @param record null if the job has finished and the stream has removed it

@@ -2,11 +2,11 @@ package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.stream.idle.WorkerActivity;
 import io.rotamq.core.stream.keys.KeyQueue;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupStatus;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -17,16 +17,14 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Describes the jobs of a subscription in this node's partitions. */
+/** Describes the jobs of a group in this node's partitions. */
 final class JobStatistics {
     private static final int LISTED_KEYS = 10;
 
     private JobStatistics() {}
 
     static JobStatus of(
-            SubscriptionContext context,
-            List<PartitionDispatcher> dispatchers,
-            InFlight deliveries) {
+            GroupContext context, List<PartitionDispatcher> dispatchers, InFlight deliveries) {
         long now = context.loop.now();
         List<RecordDelivery> running =
                 deliveries.stream().filter(each -> !each.dispatcher.isClosed()).toList();
@@ -38,16 +36,15 @@ final class JobStatistics {
                         .filter(Objects::nonNull)
                         .collect(Collectors.toSet());
         Set<String> explicit = context.group.explicitWorkers();
-        SubscriptionType type = context.definition().type();
-        boolean hasStandby =
-                type == SubscriptionType.EXCLUSIVE || type == SubscriptionType.FAILOVER;
+        GroupType type = context.definition().type();
+        boolean hasStandby = type == GroupType.EXCLUSIVE || type == GroupType.FAILOVER;
         long runnable =
                 context.definition().paused()
                         ? 0
                         : dispatchers.stream().mapToLong(PartitionDispatcher::runnable).sum();
         return new JobStatus(
                 context.group.jobTimeMicros(),
-                type == SubscriptionType.EXCLUSIVE ? Math.min(1, runnable) : runnable,
+                type == GroupType.EXCLUSIVE ? Math.min(1, runnable) : runnable,
                 running.stream().limit(JobStatus.LISTED).map(each -> describe(each, now)).toList(),
                 context.workers.all().stream()
                         .map(
@@ -71,7 +68,7 @@ final class JobStatistics {
                         dispatchers.stream().flatMap(each -> each.claims.away())));
     }
 
-    static void reportMemory(SubscriptionContext context, List<PartitionDispatcher> dispatchers) {
+    static void reportMemory(GroupContext context, List<PartitionDispatcher> dispatchers) {
         long cursorBytes = 0;
         long parked = 0;
         long givenUp = 0;
@@ -100,7 +97,7 @@ final class JobStatistics {
     }
 
     /** For the advice on idle workers; it does nothing between the seconds. */
-    static void sampleWorkers(SubscriptionContext context, List<PartitionDispatcher> dispatchers) {
+    static void sampleWorkers(GroupContext context, List<PartitionDispatcher> dispatchers) {
         long now = context.loop.clock().wallMillis();
         if (!isSampled(context)) {
             context.sampler.clear();
@@ -118,9 +115,9 @@ final class JobStatistics {
     }
 
     /** Whether only the affinity can keep a job from a free worker. */
-    private static boolean isSampled(SubscriptionContext context) {
-        SubscriptionDefinition definition = context.definition();
-        return definition.type() == SubscriptionType.KEY_SHARED
+    private static boolean isSampled(GroupContext context) {
+        GroupDefinition definition = context.definition();
+        return definition.type() == GroupType.KEY_SHARED
                 && !definition.usesAnyFreeWorker()
                 && !definition.paused()
                 && !context.pace.isLimited();
@@ -136,7 +133,7 @@ final class JobStatistics {
      * @param evicted further blocked keys, which cannot be listed
      * @param adopted the heads that wait for a worker, and not for a retry
      */
-    static SubscriptionStatus.BlockedKeys blockedKeys(
+    static GroupStatus.BlockedKeys blockedKeys(
             Collection<KeyQueue> keys, long evicted, Set<Long> adopted) {
         PriorityQueue<KeyQueue> oldest = new PriorityQueue<>(KeyQueue.OLDEST_FIRST.reversed());
         int blocked = 0;
@@ -148,13 +145,13 @@ final class JobStatistics {
                 }
             }
         }
-        return new SubscriptionStatus.BlockedKeys(
+        return new GroupStatus.BlockedKeys(
                 Math.clamp(blocked + evicted, 0, Integer.MAX_VALUE),
                 oldest.stream()
                         .sorted(KeyQueue.OLDEST_FIRST)
                         .map(
                                 queue ->
-                                        new SubscriptionStatus.BlockedKey(
+                                        new GroupStatus.BlockedKey(
                                                 queue.key,
                                                 queue.head(),
                                                 queue.queued(),
@@ -185,7 +182,7 @@ final class JobStatistics {
     /** How many keys but those are among the cached records from the next unread one to an end. */
     private static int unreadKeys(PartitionDispatcher dispatcher, long end, Set<String> read) {
         Set<String> found = new HashSet<>();
-        SubscriptionDefinition definition = dispatcher.context.definition();
+        GroupDefinition definition = dispatcher.context.definition();
         for (long offset = dispatcher.reader.cursor.peek(); offset < end; offset++) {
             StreamRecord record = dispatcher.reader.partition.cached(offset);
             if (record != null

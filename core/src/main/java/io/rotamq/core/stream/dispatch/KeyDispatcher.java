@@ -9,9 +9,9 @@ import io.rotamq.core.stream.keys.KeyQueue;
 import io.rotamq.core.stream.keys.RetryRule;
 import io.rotamq.core.stream.log.FetchSize;
 import io.rotamq.core.stream.memory.ReadAhead;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -50,10 +50,7 @@ final class KeyDispatcher extends PartitionDispatcher {
     private long lastTurn;
 
     KeyDispatcher(
-            SubscriptionContext context,
-            PartitionReader reader,
-            InFlight deliveries,
-            Runnable fetched) {
+            GroupContext context, PartitionReader reader, InFlight deliveries, Runnable fetched) {
         super(context, reader, deliveries, fetched);
     }
 
@@ -237,7 +234,7 @@ final class KeyDispatcher extends PartitionDispatcher {
             queue.become(KeyQueue.State.UNOWNED);
         } else {
             reader.progress.skipped(queue.key);
-            context.drop(SubscriptionCounter.SKIPPED, DropReason.KEY_FILTERED, 1L + queue.queued());
+            context.drop(GroupCounter.SKIPPED, DropReason.KEY_FILTERED, 1L + queue.queued());
             do {
                 reader.cursor.acknowledge(queue.head());
             } while (advance(queue));
@@ -442,7 +439,7 @@ final class KeyDispatcher extends PartitionDispatcher {
     }
 
     @Override
-    SubscriptionStatus.BlockedKeys blockedKeys() {
+    GroupStatus.BlockedKeys blockedKeys() {
         return JobStatistics.blockedKeys(keys.values(), delayed.evicted(), adoptedOffsets());
     }
 

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * the records of keys and owners that have enough queued, and scans for them later.
  *
  * <p>It reads when a worker needs a job. Where keys take turns it also reads on for further keys,
- * with small quotas so that many fit. Without a limited pace, the subscription's {@link
+ * with small quotas so that many fit. Without a limited pace, the group's {@link
  * io.rotamq.core.stream.keys.TurnBudget} bounds what is read for turns.
  */
 final class KeyReader {
     private final KeyDispatcher dispatcher;
-    private final SubscriptionContext context;
+    private final GroupContext context;
     private final PartitionReader reader;
     private final ReadAhead readAhead;
     private final Map<String, KeyQueue> keys;

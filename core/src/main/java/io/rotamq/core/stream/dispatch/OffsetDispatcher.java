@@ -2,8 +2,8 @@ package io.rotamq.core.stream.dispatch;
 
 import io.rotamq.core.retry.Suspicion;
 import io.rotamq.core.stream.memory.ReadAhead;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.pace.RetryRotation;
 import java.util.Comparator;
 import java.util.PriorityQueue;
@@ -46,10 +46,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
     private boolean held;
 
     OffsetDispatcher(
-            SubscriptionContext context,
-            PartitionReader reader,
-            InFlight deliveries,
-            Runnable fetched) {
+            GroupContext context, PartitionReader reader, InFlight deliveries, Runnable fetched) {
         super(context, reader, deliveries, fetched);
     }
 
@@ -156,8 +153,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
 
     /** Whether later jobs go on without one that is not in the cache. */
     private boolean mayPass(long offset) {
-        return context.definition().type() == SubscriptionType.SHARED
-                && reader.isUnreadable(offset);
+        return context.definition().type() == GroupType.SHARED && reader.isUnreadable(offset);
     }
 
     private void take(Retry next) {
@@ -171,9 +167,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
         if (context.pace.isLimited() && !maySend(previous)) {
             return null;
         }
-        return context.definition().type() == SubscriptionType.SHARED
-                ? claimAny(previous)
-                : claimActive();
+        return context.definition().type() == GroupType.SHARED ? claimAny(previous) : claimActive();
     }
 
     /**
@@ -223,7 +217,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
     }
 
     private boolean canSend(@Nullable WorkerState previous) {
-        if (context.definition().type() == SubscriptionType.SHARED) {
+        if (context.definition().type() == GroupType.SHARED) {
             return context.workers.anyHasCredit(
                     previous != null && isExcluded(previous) ? previous : null);
         }
@@ -262,7 +256,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
 
     private void requeue(long offset, @Nullable WorkerState previous) {
         Retry retry = new Retry(offset, previous);
-        boolean shared = context.definition().type() == SubscriptionType.SHARED;
+        boolean shared = context.definition().type() == GroupType.SHARED;
         if (shared && suspicion(offset) != Suspicion.NONE) {
             suspects.add(offset);
         } else if (shared && failsRepeatedly(offset)) {
@@ -292,7 +286,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
     @Override
     boolean takesDueJobs() {
         return retrying() < MAX_DUE_PAGES * context.readAhead.dueJobs()
-                || context.definition().type() != SubscriptionType.SHARED;
+                || context.definition().type() != GroupType.SHARED;
     }
 
     @Override
@@ -316,7 +310,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
 
     @Override
     long behind(StreamRecord record) {
-        return context.definition().type() == SubscriptionType.SHARED
+        return context.definition().type() == GroupType.SHARED
                 ? -1
                 : Math.max(0, reader.lag() - inFlight() - Math.max(1, suspended()));
     }
@@ -324,7 +318,7 @@ final class OffsetDispatcher extends PartitionDispatcher {
     @Override
     long runnable() {
         long unfinished = reader.lag() - suspended();
-        if (context.definition().type() == SubscriptionType.SHARED) {
+        if (context.definition().type() == GroupType.SHARED) {
             return Math.max(0, unfinished);
         }
         return inFlight() > 0 || (unfinished > 0 && suspended() == 0) ? 1 : 0;

@@ -9,9 +9,9 @@ import io.rotamq.core.stream.lease.LeaseId;
 import io.rotamq.core.stream.lease.LeaseReport;
 import io.rotamq.core.stream.lease.PartitionLeases;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.JobStatus.AwayWorker;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.peer.PeerMessage.Attempt;
 import io.rotamq.core.stream.peer.PeerMessage.AttemptResult;
 import java.util.ArrayDeque;
@@ -37,7 +37,7 @@ final class PartitionClaims {
     private static final long MAX_SAVE_MILLIS = 500;
 
     private final PartitionDispatcher dispatcher;
-    private final SubscriptionContext context;
+    private final GroupContext context;
     private final PartitionReader reader;
     private final Cursor cursor;
     private final PartitionLeases leases;
@@ -188,7 +188,7 @@ final class PartitionClaims {
     }
 
     void receive(LeaseReport report, Consumer<LeaseConfirmation> reply) {
-        long unique = Rendezvous.mix(context.loop.clock().wallMillis()) ^ context.subscription();
+        long unique = Rendezvous.mix(context.loop.clock().wallMillis()) ^ context.groupId();
         if (leases.renew(report, context.loop.now(), unique)) {
             context.workers.setExpired(report.id().worker(), false);
             if (!leases.isStored(report.id())) {
@@ -352,7 +352,7 @@ final class PartitionClaims {
             return null;
         }
         cursor.attemptBegan(name.offset(), name.attempt());
-        if (!known && context.definition().type() == SubscriptionType.KEY_SHARED) {
+        if (!known && context.definition().type() == GroupType.KEY_SHARED) {
             cursor.finishBefore(record);
         }
         RecordDelivery delivery =

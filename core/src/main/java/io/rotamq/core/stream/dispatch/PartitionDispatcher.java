@@ -10,9 +10,9 @@ import io.rotamq.core.stream.keys.KeyQueue;
 import io.rotamq.core.stream.keys.RetryRule;
 import io.rotamq.core.stream.lease.LeaseId;
 import io.rotamq.core.stream.memory.ReadAhead;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.pace.RetryRotation;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands the records of one partition to the workers of one subscription. A record is available, in
- * flight, suspended (in a short back-off or on its way to the dead letters), delayed or finished.
+ * Hands the records of one partition to the workers of one group. A record is available, in flight,
+ * suspended (in a short back-off or on its way to the dead letters), delayed or finished.
  * Subclasses decide which available record goes to whom.
  */
 abstract class PartitionDispatcher {
@@ -33,7 +33,7 @@ abstract class PartitionDispatcher {
     /** The delay of a job whose record the cold tier does not deliver now. */
     private static final long UNREADABLE_MILLIS = 2_000;
 
-    final SubscriptionContext context;
+    final GroupContext context;
     final PartitionReader reader;
     final PendingRetries retries;
     final PartitionClaims claims;
@@ -58,10 +58,7 @@ abstract class PartitionDispatcher {
      * @param fetched dispatches at once, before the cache can lose what was fetched
      */
     PartitionDispatcher(
-            SubscriptionContext context,
-            PartitionReader reader,
-            InFlight deliveries,
-            Runnable fetched) {
+            GroupContext context, PartitionReader reader, InFlight deliveries, Runnable fetched) {
         this.context = context;
         this.reader = reader;
         this.deliveries = deliveries;
@@ -129,8 +126,8 @@ abstract class PartitionDispatcher {
         return null;
     }
 
-    SubscriptionStatus.BlockedKeys blockedKeys() {
-        return SubscriptionStatus.BlockedKeys.NONE;
+    GroupStatus.BlockedKeys blockedKeys() {
+        return GroupStatus.BlockedKeys.NONE;
     }
 
     /** The next unread record; null if there is none now or the read-ahead is used up. */
@@ -158,9 +155,9 @@ abstract class PartitionDispatcher {
      */
     final void send(StreamRecord record, WorkerState to, @Nullable KeyQueue key) {
         int attempt = reader.cursor.attempts(record.offset()).deliveries() + 1;
-        context.count(SubscriptionCounter.DELIVERED);
+        context.count(GroupCounter.DELIVERED);
         if (attempt > 1) {
-            context.count(SubscriptionCounter.REDELIVERED);
+            context.count(GroupCounter.REDELIVERED);
         }
         LeaseId lease = to.worker.lease();
         JobName name = lease == null ? null : claims.name(lease.worker(), record.offset(), attempt);
@@ -395,9 +392,9 @@ abstract class PartitionDispatcher {
         return closed;
     }
 
-    final SubscriptionStatus.Progress progress() {
+    final GroupStatus.Progress progress() {
         WorkerState active = activeWorker();
-        return new SubscriptionStatus.Progress(
+        return new GroupStatus.Progress(
                 reader.partition.index(),
                 reader.cursor.position(),
                 reader.lag(),

@@ -8,11 +8,11 @@ import io.rotamq.core.stream.dispatch.JobSnapshot.State;
 import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
 import io.rotamq.core.stream.parking.ParkedJobs;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator's access to the jobs of one subscription in one partition, parked ones included.
- * Owned by the stream's shard.
+ * An operator's access to the jobs of one group in one partition, parked ones included. Owned by
+ * the stream's shard.
  */
 public final class PartitionJobs {
     /** In an id, stands for whichever {@code stream-id} the record at its offset has. */
@@ -39,7 +39,7 @@ public final class PartitionJobs {
     /** The most offsets that one read covers. */
     private static final int SPAN = 512;
 
-    private final SubscriptionContext context;
+    private final GroupContext context;
     private final PartitionDispatcher dispatcher;
     private final PartitionReader reader;
     private final Partition partition;
@@ -63,14 +63,14 @@ public final class PartitionJobs {
     }
 
     /** Never waits, so the age and the error may be a second old. */
-    SubscriptionStatus.Failing failing() {
+    GroupStatus.Failing failing() {
         long runningAgain =
                 reader.failing.size() == 0
                         ? 0
                         : own().filter(each -> reader.failing.contains(each.offset)).count();
         JobHistory oldest = reader.failing.oldest();
         long now = context.loop.clock().wallMillis();
-        return new SubscriptionStatus.Failing(
+        return new GroupStatus.Failing(
                 reader.failing.size(),
                 runningAgain,
                 reader.cursor.parked(),
@@ -147,14 +147,14 @@ public final class PartitionJobs {
                         }));
     }
 
-    /** Unread records count, whether or not they are for this subscription. */
+    /** Unread records count, whether or not they are for this group. */
     private long nextUnfinished(long from) {
         long next = reader.cursor.nextUnacknowledged(from, Math.max(from, reader.cursor.next()));
         return next < reader.end() ? next : -1;
     }
 
     private boolean isJob(StreamRecord record) {
-        SubscriptionDefinition definition = context.definition();
+        GroupDefinition definition = context.definition();
         return record.isFor(definition.id()) && definition.filter().matches(record.topic());
     }
 
@@ -168,7 +168,7 @@ public final class PartitionJobs {
         return running;
     }
 
-    /** The job at the place that an id names; empty if the subscription never had one there. */
+    /** The job at the place that an id names; empty if the group never had one there. */
     public void find(JobId place, Callback<Optional<JobSnapshot>> then) {
         long offset = place.offset();
         if (partition.purged().contains(offset)) {
@@ -400,7 +400,7 @@ public final class PartitionJobs {
             }
         }
         cursor.pass(partition.purged());
-        context.drop(SubscriptionCounter.PURGED, DropReason.PURGED, dropped);
+        context.drop(GroupCounter.PURGED, DropReason.PURGED, dropped);
         context.wake.run();
     }
 

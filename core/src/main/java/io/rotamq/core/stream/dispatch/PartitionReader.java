@@ -6,11 +6,11 @@ import io.rotamq.core.stream.failure.FailingJobs;
 import io.rotamq.core.stream.log.FetchSize;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.parking.JobParker;
 import io.rotamq.core.stream.parking.ParkedJobs;
 import io.rotamq.core.stream.progress.PartitionProgress;
@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one partition for one subscription, and saves its cursor there. */
+/** Reads one partition for one group, and saves its cursor there. */
 final class PartitionReader {
     static final long RETRY_MILLIS = 1_000;
 
@@ -43,7 +43,7 @@ final class PartitionReader {
     final PartitionProgress progress;
     final DroppedJobs dropped;
     private final JobParker parker;
-    private final SubscriptionContext context;
+    private final GroupContext context;
 
     /** Apart, so that the cold tier delays no local record. */
     private final Fetcher local = new Fetcher();
@@ -61,7 +61,7 @@ final class PartitionReader {
     private final RecordAge oldest = new RecordAge();
     private final RecordAge oldestWaiting = new RecordAge();
 
-    PartitionReader(SubscriptionContext context, Partition partition, Cursor cursor) {
+    PartitionReader(GroupContext context, Partition partition, Cursor cursor) {
         this.context = context;
         this.partition = partition;
         this.cursor = cursor;
@@ -71,7 +71,7 @@ final class PartitionReader {
                 new PartitionProgress(
                         partition,
                         new PartitionProgress.Group(
-                                context.subscription(), context.streamId(), context.partitions()),
+                                context.groupId(), context.streamId(), context.partitions()),
                         cursor,
                         context.loop.clock().wallMillis());
         cursor.onFinished(failing::finished);
@@ -81,13 +81,13 @@ final class PartitionReader {
     }
 
     /**
-     * The next unread record for this subscription, at the cursor's peeked offset; null if there is
-     * none now.
+     * The next unread record for this group, at the cursor's peeked offset; null if there is none
+     * now.
      *
      * @param fetched run when a record that had to be fetched is in the cache
      */
     @Nullable StreamRecord peek(Runnable fetched) {
-        SubscriptionDefinition definition = context.definition();
+        GroupDefinition definition = context.definition();
         for (int skipped = 0; skipped < MAX_SKIPPED; skipped++) {
             long offset = cursor.peek();
             if (offset < end() && partition.purged().contains(offset)) {
@@ -111,10 +111,10 @@ final class PartitionReader {
         return null;
     }
 
-    /** Where the subscription's jobs end. Those after a change are in another stream. */
+    /** Where the group's jobs end. Those after a change are in another stream. */
     long end() {
         long end = partition.end();
-        SubscriptionDefinition definition = context.definition();
+        GroupDefinition definition = context.definition();
         return definition.change() == null
                 ? end
                 : Math.max(cursor.next(), definition.endIn(partition.index(), end));
@@ -283,7 +283,7 @@ final class PartitionReader {
         boolean expired = context.remainingExpiry(record) == 0;
         if (expired) {
             context.drop(
-                    SubscriptionCounter.EXPIRED,
+                    GroupCounter.EXPIRED,
                     DropReason.EXPIRED,
                     event ->
                             event.topic(record.topic())
@@ -298,7 +298,7 @@ final class PartitionReader {
         long purged = partition.purged().count(cursor.next(), partition.start());
         long removed = cursor.advanceTo(partition.start()) - purged;
         if (removed > 0) {
-            context.drop(SubscriptionCounter.REMOVED, DropReason.RETENTION, removed);
+            context.drop(GroupCounter.REMOVED, DropReason.RETENTION, removed);
         }
         return removed > 0;
     }
@@ -348,7 +348,7 @@ final class PartitionReader {
     /**
      * Parks the oldest jobs if they hold the log.
      *
-     * @param room how many more the subscription may park
+     * @param room how many more the group may park
      */
     void parkIfDue(long room) {
         parker.tick(

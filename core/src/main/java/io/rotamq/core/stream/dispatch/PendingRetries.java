@@ -26,7 +26,7 @@ final class PendingRetries {
 
     /** The back-off ends early if the message expires, since it holds up its key. */
     void releaseAfter(RecordDelivery delivery, long delay) {
-        SubscriptionContext context = dispatcher.context;
+        GroupContext context = dispatcher.context;
         long millis =
                 delivery.expiry < 0
                         ? delay

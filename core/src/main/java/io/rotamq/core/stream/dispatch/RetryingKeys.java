@@ -20,7 +20,7 @@ final class RetryingKeys implements EvictedKeys.Owner {
     private static final int LOOKED_UP_RECORDS = 512;
 
     private final KeyDispatcher dispatcher;
-    private final SubscriptionContext context;
+    private final GroupContext context;
     private final PartitionReader reader;
     private final EvictedKeys evicted;
 

@@ -19,8 +19,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The jobs of one subscription and partition that wait for a long delay. Each is a row of the log,
- * in order of due time, and a bit in the {@link Cursor}, so they survive restarts and elections and
+ * The jobs of one group and partition that wait for a long delay. Each is a row of the log, in
+ * order of due time, and a bit in the {@link Cursor}, so they survive restarts and elections and
  * need no heap. A row counts only while its bit is set; any other is deleted when it is due. Owned
  * by the stream's shard.
  *
@@ -40,12 +40,12 @@ final class StoredRetries {
      * @param due by the wall clock, like {@code since}, when the delay began
      */
     record Job(long due, long offset, long since, Cursor.Attempts attempts, FailureRun run) {
-        Log.Row row(long subscription) {
+        Log.Row row(long groupId) {
             ByteBuffer value =
                     ByteBuffer.allocate(3 * Long.BYTES + FailureRun.BYTES).putLong(since);
             run.writeTo(value.putInt(attempts.deliveries()).putInt(attempts.failures()))
                     .putLong(run.lastTry());
-            return new Log.Row(key(subscription, due, offset), value.array());
+            return new Log.Row(key(groupId, due, offset), value.array());
         }
 
         static Job of(Log.Row row) {
@@ -73,11 +73,11 @@ final class StoredRetries {
         }
     }
 
-    private final SubscriptionContext context;
+    private final GroupContext context;
     private final Partition partition;
     private final Cursor cursor;
     private final FailingJobs failing;
-    private final long subscription;
+    private final long groupId;
 
     private @Nullable PartitionDispatcher dispatcher;
     private List<RowChange> unwritten = new ArrayList<>();
@@ -97,34 +97,32 @@ final class StoredRetries {
     /** After a failure, only the tick tries again. */
     private boolean failed;
 
-    StoredRetries(
-            SubscriptionContext context, Partition partition, Cursor cursor, FailingJobs failing) {
+    StoredRetries(GroupContext context, Partition partition, Cursor cursor, FailingJobs failing) {
         this.failing = failing;
         this.context = context;
         this.partition = partition;
         this.cursor = cursor;
-        this.subscription = context.definition().id();
+        this.groupId = context.definition().id();
     }
 
-    private static byte[] key(long subscription, long due, long offset) {
+    private static byte[] key(long groupId, long due, long offset) {
         return RowTable.JOB_DELAY
                 .key(3 * Long.BYTES)
-                .putLong(subscription)
+                .putLong(groupId)
                 .putLong(due)
                 .putLong(offset)
                 .array();
     }
 
-    /** The changes that delete the delays and failures of a subscription. */
-    static List<RowChange> deletions(long subscription) {
-        List<RowChange> all = new ArrayList<>(FailingJobs.deletions(subscription));
-        all.add(new RowChange.DeleteRange(rowsOf(subscription)));
+    /** The changes that delete the delays and failures of a group. */
+    static List<RowChange> deletions(long groupId) {
+        List<RowChange> all = new ArrayList<>(FailingJobs.deletions(groupId));
+        all.add(new RowChange.DeleteRange(rowsOf(groupId)));
         return all;
     }
 
-    private static RowRange rowsOf(long subscription) {
-        return RowRange.withPrefix(
-                RowTable.JOB_DELAY.key(Long.BYTES).putLong(subscription).array());
+    private static RowRange rowsOf(long groupId) {
+        return RowRange.withPrefix(RowTable.JOB_DELAY.key(Long.BYTES).putLong(groupId).array());
     }
 
     /**
@@ -132,7 +130,7 @@ final class StoredRetries {
      * dispatched.
      */
     void load(Callback<Boolean> then) {
-        load(rowsOf(subscription), then.after(_ -> failing.load(cursor::isDelayed, then)));
+        load(rowsOf(groupId), then.after(_ -> failing.load(cursor::isDelayed, then)));
     }
 
     private void load(RowRange rest, Callback<Boolean> then) {
@@ -166,7 +164,7 @@ final class StoredRetries {
     void replace(StoredRetries earlier) {
         failing.replace(earlier.failing);
         if (earlier.nextDue != NEVER || !earlier.unwritten.isEmpty() || earlier.failed) {
-            unwritten.add(new RowChange.DeleteRange(rowsOf(subscription)));
+            unwritten.add(new RowChange.DeleteRange(rowsOf(groupId)));
         }
     }
 
@@ -181,7 +179,7 @@ final class StoredRetries {
 
     private void store(Job job) {
         failing.delayBegan(job.offset(), job.summary());
-        unwritten.add(job.row(subscription));
+        unwritten.add(job.row(groupId));
         nextDue = Math.min(nextDue, job.due());
         addedDue = Math.min(addedDue, job.due());
     }
@@ -191,7 +189,7 @@ final class StoredRetries {
         if (!end(job)) {
             return false;
         }
-        unwritten.add(new RowChange.Delete(key(subscription, job.due(), job.offset())));
+        unwritten.add(new RowChange.Delete(key(groupId, job.due(), job.offset())));
         advance();
         return true;
     }
@@ -292,7 +290,7 @@ final class StoredRetries {
         } else if (!scanning && dispatcher != null && dispatcher.takesDueJobs()) {
             scanning = true;
             addedDue = earliestUnwritten();
-            RowRange range = new RowRange(key(subscription, nextDue, 0), rowsOf(subscription).to());
+            RowRange range = new RowRange(key(groupId, nextDue, 0), rowsOf(groupId).to());
             partition
                     .log()
                     .scanRows(

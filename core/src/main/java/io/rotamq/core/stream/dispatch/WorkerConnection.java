@@ -6,7 +6,7 @@ import io.rotamq.core.stream.lease.LeaseId;
 import io.rotamq.mqtt.Publish;
 import org.jspecify.annotations.Nullable;
 
-/** One connection of a client that consumes a durable subscription. */
+/** One connection of a client that consumes a durable group. */
 public interface WorkerConnection {
     String clientId();
 

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The share group that a durable subscription serves. */
+/** The group that a durable group serves. */
 public interface WorkerPool {
     /** Sets what to run, on any thread, when workers change or regain credit. */
     void onChange(Runnable wake);
@@ -22,7 +22,7 @@ public interface WorkerPool {
     /** Whether messages from before the group became durable are still to be finished. */
     boolean hasBacklog();
 
-    /** Applies the subscription's options to the workers of this node. Any thread. */
+    /** Applies the group's options to the workers of this node. Any thread. */
     default void configure(JobRules rules) {}
 
     /** The recent mean job time of this node's workers; 0 if unknown. */

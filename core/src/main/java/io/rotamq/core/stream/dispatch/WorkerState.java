@@ -3,7 +3,7 @@ package io.rotamq.core.stream.dispatch;
 import io.rotamq.core.strategy.Rendezvous;
 import io.rotamq.core.stream.keys.RetryRule;
 
-/** What a subscription remembers about one worker. */
+/** What a group remembers about one worker. */
 final class WorkerState {
     final WorkerConnection worker;
     final long hash;

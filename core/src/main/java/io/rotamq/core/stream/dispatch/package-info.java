@@ -1,6 +1,6 @@
 /**
- * Durable subscriptions: cursors, the four subscription types, redelivery and dead letters. All of
- * it runs on the stream's shard.
+ * Durable groups: cursors, the four group types, redelivery and dead letters. All of it runs on the
+ * stream's shard.
  */
 @NullMarked
 package io.rotamq.core.stream.dispatch;

@@ -19,8 +19,8 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The jobs of one subscription and partition that have failed and are not finished. Their attempts
- * are rows of the log, so a job that waits for a stored delay takes two bytes of heap. Owned by the
+ * The jobs of one group and partition that have failed and are not finished. Their attempts are
+ * rows of the log, so a job that waits for a stored delay takes two bytes of heap. Owned by the
  * stream's shard.
  *
  * <p>A job's rows are deleted only after the cursor that has it finished was saved. Those that a
@@ -55,9 +55,9 @@ public final class FailingJobs {
     private long refreshAt = Long.MIN_VALUE;
     private boolean refreshing;
 
-    /** The subscription. */
+    /** The group. */
     public interface Host extends LogSubject {
-        long subscription();
+        long groupId();
 
         int partitions();
 
@@ -71,11 +71,11 @@ public final class FailingJobs {
     public FailingJobs(Host host, OwnedLog log, LongPredicate isFinished) {
         this.host = host;
         this.isFinished = isFinished;
-        this.rows = new HistoryRows(host.subscription());
+        this.rows = new HistoryRows(host.groupId());
         this.writer = new RowWriter(log, host::storageFailed);
         this.givenUp =
                 new GivenUpKeys(
-                        host.subscription(),
+                        host.groupId(),
                         host.partitions(),
                         writer,
                         () ->
@@ -89,11 +89,11 @@ public final class FailingJobs {
                                                     + " after-dead-letter"));
     }
 
-    /** The changes that delete all rows of a subscription. */
-    public static List<RowChange> deletions(long subscription) {
+    /** The changes that delete all rows of a group. */
+    public static List<RowChange> deletions(long groupId) {
         return List.of(
-                new RowChange.DeleteRange(new HistoryRows(subscription).all()),
-                new RowChange.DeleteRange(GivenUpKeys.rowsOf(subscription)));
+                new RowChange.DeleteRange(new HistoryRows(groupId).all()),
+                new RowChange.DeleteRange(GivenUpKeys.rowsOf(groupId)));
     }
 
     /** Call once the delays are known, and before anything is dispatched. */
@@ -124,7 +124,7 @@ public final class FailingJobs {
                 || !earlier.writer.isIdle()) {
             earlier.unwritten.clear();
             earlier.writer.discard();
-            deletions(host.subscription()).forEach(writer::add);
+            deletions(host.groupId()).forEach(writer::add);
         }
     }
 

@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  * hash, since they can be long. Owned by the stream's shard.
  */
 public final class GivenUpKeys {
-    /** Of a subscription, spread over its partitions: some 30 MB of heap. */
+    /** Of a group, spread over its partitions: some 30 MB of heap. */
     private static final int MAX_KEYS = 250_000;
 
     private static final int SHRINK_DIVISOR = 16;
     private static final long NONE = -1;
 
-    private final long subscription;
+    private final long groupId;
     private final int limit;
     private final RowWriter writer;
     private final Runnable forgot;
@@ -50,22 +50,21 @@ public final class GivenUpKeys {
      */
     private record Mark(JobId id, long offset, long successor) {}
 
-    GivenUpKeys(long subscription, int partitions, RowWriter writer, Runnable forgot) {
-        this.subscription = subscription;
+    GivenUpKeys(long groupId, int partitions, RowWriter writer, Runnable forgot) {
+        this.groupId = groupId;
         this.limit = MAX_KEYS / partitions;
         this.writer = writer;
         this.forgot = forgot;
     }
 
-    static RowRange rowsOf(long subscription) {
-        return RowRange.withPrefix(
-                RowTable.GIVEN_UP_KEY.key(Long.BYTES).putLong(subscription).array());
+    static RowRange rowsOf(long groupId) {
+        return RowRange.withPrefix(RowTable.GIVEN_UP_KEY.key(Long.BYTES).putLong(groupId).array());
     }
 
     void load(LongPredicate isFinished, Callback<Boolean> then) {
         List<Map.Entry<Long, Mark>> found = new ArrayList<>();
         writer.scan(
-                rowsOf(subscription),
+                rowsOf(groupId),
                 row -> found.add(decode(row)),
                 then.after(
                         _ -> {
@@ -184,10 +183,6 @@ public final class GivenUpKeys {
     }
 
     private byte[] key(long hash) {
-        return RowTable.GIVEN_UP_KEY
-                .key(2 * Long.BYTES)
-                .putLong(subscription)
-                .putLong(hash)
-                .array();
+        return RowTable.GIVEN_UP_KEY.key(2 * Long.BYTES).putLong(groupId).putLong(hash).array();
     }
 }

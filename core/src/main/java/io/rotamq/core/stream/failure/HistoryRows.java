@@ -16,10 +16,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The rows of one subscription's failing jobs. A job has a summary, and a row for each attempt that
- * is kept. A new attempt overwrites the oldest but the first, so a failure needs no read.
+ * The rows of one group's failing jobs. A job has a summary, and a row for each attempt that is
+ * kept. A new attempt overwrites the oldest but the first, so a failure needs no read.
  */
-record HistoryRows(long subscription) {
+record HistoryRows(long groupId) {
     private static final byte SUMMARY = 's';
     private static final byte ATTEMPT = 'a';
     private static final int SLOTS = 1 + JobHistory.RECENT;
@@ -27,8 +27,7 @@ record HistoryRows(long subscription) {
     private static final FailureReason[] REASONS = FailureReason.values();
 
     RowRange all() {
-        return RowRange.withPrefix(
-                RowTable.FAILING_JOB.key(Long.BYTES).putLong(subscription).array());
+        return RowRange.withPrefix(RowTable.FAILING_JOB.key(Long.BYTES).putLong(groupId).array());
     }
 
     RowRange summaries() {
@@ -108,6 +107,6 @@ record HistoryRows(long subscription) {
     }
 
     private ByteBuffer key(byte kind, int rest) {
-        return RowTable.FAILING_JOB.key(Long.BYTES + 1 + rest).putLong(subscription).put(kind);
+        return RowTable.FAILING_JOB.key(Long.BYTES + 1 + rest).putLong(groupId).put(kind);
     }
 }

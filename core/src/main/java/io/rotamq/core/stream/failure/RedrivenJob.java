@@ -50,8 +50,8 @@ public record RedrivenJob(JobId id, long time, String letter) {
                 : all;
     }
 
-    /** The record that gives the original to one subscription again. */
-    public byte[] encode(Publish original, String publisher, String key, long subscription) {
+    /** The record that gives the original to one group again. */
+    public byte[] encode(Publish original, String publisher, String key, long groupId) {
         byte[] properties =
                 UserProperties.append(
                         original.properties(),
@@ -62,8 +62,7 @@ public record RedrivenJob(JobId id, long time, String letter) {
                         REDRIVEN,
                         letter);
         byte[] encoded =
-                StreamRecord.encode(
-                        original.withProperties(properties), publisher, key, subscription);
+                StreamRecord.encode(original.withProperties(properties), publisher, key, groupId);
         StreamRecord.markRedriven(encoded);
         return encoded;
     }

@@ -6,11 +6,11 @@ import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GateOptions.Deduplicate;
+import io.rotamq.core.stream.model.GroupDefinition.FormerStream;
 import io.rotamq.core.stream.model.PendingChange;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -68,8 +68,8 @@ final class EarlierIds {
                 .forEach(each -> fence(each.id()));
     }
 
-    void fence(long subscription) {
-        fenced.add(subscription);
+    void fence(long groupId) {
+        fenced.add(groupId);
         known = null;
     }
 
@@ -78,9 +78,9 @@ final class EarlierIds {
         long skipping = -record.target();
         for (int i = 0; i < departures.size(); i++) {
             FormerStream left = departures.get(i);
-            skipping = skipping == left.subscription() ? 0 : skipping;
+            skipping = skipping == left.groupId() ? 0 : skipping;
             if (RecentIds.isDatedBy(now, until(left))) {
-                ids.markLater(left.subscription(), now);
+                ids.markLater(left.groupId(), now);
             }
         }
         if (skipping > 0) {
@@ -180,8 +180,7 @@ final class EarlierIds {
                         .filter(each -> each.partition() == index)
                         .mapToLong(each -> each.offset() + 1)
                         .sum();
-        IdQuery query =
-                new IdQuery(source.subscription(), since, until(source), end, new ArrayList<>());
+        IdQuery query = new IdQuery(source.groupId(), since, until(source), end, new ArrayList<>());
         return new Question(old, index, query, new ArrayList<>());
     }
 
@@ -218,7 +217,7 @@ final class EarlierIds {
             return catalog;
         }
         sources.clear();
-        own.subscriptions().forEach(each -> sources.addAll(each.streamsBefore(own.id())));
+        own.groups().forEach(each -> sources.addAll(each.streamsBefore(own.id())));
         Set<Long> unsealed = new HashSet<>();
         for (PendingChange each : PendingChange.all(catalog)) {
             boolean sealed = each.change().isSealed();

@@ -11,12 +11,12 @@ import java.util.List;
  * Asks a partition which ids it has stored as jobs of a group that has left it since. The answer is
  * their indexes.
  *
- * @param subscription the group's identifier in that stream
+ * @param groupId the group's identifier in that stream
  * @param since the start of the asking stream's window
  * @param until no job of the group was stored after this time
  * @param end the offset after the group's jobs in the partition
  */
-public record IdQuery(long subscription, long since, long until, long end, List<Digest> ids) {
+public record IdQuery(long groupId, long since, long until, long end, List<Digest> ids) {
     /** Of a key and an id. */
     public record Digest(long high, long low) {}
 
@@ -35,7 +35,7 @@ public record IdQuery(long subscription, long since, long until, long end, List<
     }
 
     public Encoder writeTo(Encoder out) {
-        return out.number(subscription)
+        return out.number(groupId)
                 .number(since)
                 .number(until)
                 .number(end)

@@ -136,8 +136,8 @@ final class PartitionGate implements AppendFilter {
     }
 
     /** The callback follows the commit of what was decided before. */
-    void fence(long subscription, Callback<Boolean> then) {
-        earlierIds.fence(subscription);
+    void fence(long groupId, Callback<Boolean> then) {
+        earlierIds.fence(groupId);
         if (isIdle()) {
             then.done(true);
         } else {

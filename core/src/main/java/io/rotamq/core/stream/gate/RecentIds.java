@@ -128,10 +128,10 @@ final class RecentIds {
     }
 
     private boolean isOfEarlierJob(IdQuery.Digest id, IdQuery query, long since) {
-        if (table.contains(mark(id.high(), query.subscription()), id.low(), since)) {
+        if (table.contains(mark(id.high(), query.groupId()), id.low(), since)) {
             return false;
         }
-        long placed = mark(id.high(), ~query.subscription());
+        long placed = mark(id.high(), ~query.groupId());
         return !table.contains(placed, id.low(), since)
                 || LongStream.rangeClosed(1, Math.min(query.end(), MAX_PROBES))
                         .anyMatch(
@@ -149,18 +149,18 @@ final class RecentIds {
         return time / MILLIS + 1;
     }
 
-    /** Notes that the id which was just added belongs to no job of a leaving subscription. */
-    void markLater(long subscription, long now) {
-        add(mark(high, subscription), low, now);
+    /** Notes that the id which was just added belongs to no job of a leaving group. */
+    void markLater(long groupId, long now) {
+        add(mark(high, groupId), low, now);
     }
 
     /**
-     * Notes that the same depends on whether the subscription's jobs end after this offset. The
-     * table has no values, so the offset is part of a second mark, and is found by trying.
+     * Notes that the same depends on whether the group's jobs end after this offset. The table has
+     * no values, so the offset is part of a second mark, and is found by trying.
      */
-    void markOffset(long subscription, long offset, long now) {
-        add(mark(high, ~subscription), low, now);
-        add(mark(high, ~subscription), at(low, offset), now);
+    void markOffset(long groupId, long offset, long now) {
+        add(mark(high, ~groupId), low, now);
+        add(mark(high, ~groupId), at(low, offset), now);
     }
 
     private static long at(long low, long offset) {
@@ -168,8 +168,8 @@ final class RecentIds {
     }
 
     /** Another digest in the same segment of the table, so that both expire together. */
-    private static long mark(long high, long subscription) {
-        return high ^ Integer.toUnsignedLong(((int) subscription << 2) | 2);
+    private static long mark(long high, long groupId) {
+        return high ^ Integer.toUnsignedLong(((int) groupId << 2) | 2);
     }
 
     boolean isFull() {

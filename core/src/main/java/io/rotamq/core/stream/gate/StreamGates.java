@@ -91,10 +91,9 @@ public final class StreamGates {
                 });
     }
 
-    /** Ids that are stored after the callback may lie beyond the ends of this subscription. */
-    public void fence(long subscription, Callback<List<Boolean>> then) {
-        Callback.all(
-                List.copyOf(gates.values()), (gate, done) -> gate.fence(subscription, done), then);
+    /** Ids that are stored after the callback may lie beyond the ends of this group. */
+    public void fence(long groupId, Callback<List<Boolean>> then) {
+        Callback.all(List.copyOf(gates.values()), (gate, done) -> gate.fence(groupId, done), then);
     }
 
     private static StreamException noGate(Partition partition) {

@@ -6,18 +6,13 @@ import io.rotamq.core.stream.peer.Encoder;
 import java.util.List;
 
 /**
- * An operation on the jobs of one subscription in one partition.
+ * An operation on the jobs of one group in one partition.
  *
  * @param offsets for a retry or a skip
  * @param from the offset at which a list begins
  */
 public record JobRequest(
-        Action action,
-        long subscription,
-        JobFilter filter,
-        List<Long> offsets,
-        long from,
-        int limit) {
+        Action action, long groupId, JobFilter filter, List<Long> offsets, long from, int limit) {
 
     /** Sent between nodes by position, so constants may only be added at the end. */
     public enum Action {
@@ -38,7 +33,7 @@ public record JobRequest(
     }
 
     public Encoder writeTo(Encoder out) {
-        out.constant(action).number(subscription);
+        out.constant(action).number(groupId);
         JobCodec.writeOptional(out, filter.state(), out::constant);
         JobCodec.writeOptional(out, filter.key(), out::text);
         out.list(filter.ids(), id -> JobCodec.writeId(out, id));

@@ -5,7 +5,7 @@ public sealed interface RetryRule {
     /**
      * Whether that worker may.
      *
-     * @param connection numbers the worker's connection within its subscription
+     * @param connection numbers the worker's connection within its group
      * @param hasSuspect whether it runs a job that has been at the end of several connections
      */
     boolean allows(String clientId, long connection, boolean hasSuspect);

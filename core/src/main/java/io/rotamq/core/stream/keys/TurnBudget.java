@@ -1,8 +1,8 @@
 package io.rotamq.core.stream.keys;
 
 /**
- * Limits how many records a subscription reads only so that its keys can take turns. Turns read the
- * log twice and out of order, which would slow down a group whose jobs take no time.
+ * Limits how many records a group reads only so that its keys can take turns. Turns read the log
+ * twice and out of order, which would slow down a group whose jobs take no time.
  *
  * <p>Letting keys with deferred records go oldest first would need no budget, but a key with a few
  * dozen jobs would then wait for all older backlogs.

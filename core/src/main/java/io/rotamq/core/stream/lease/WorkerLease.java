@@ -86,7 +86,7 @@ public final class WorkerLease {
         /** Ends the connection, so that the worker tries another node. */
         void dismiss(String reason);
 
-        /** Whether its subscription has ended. */
+        /** Whether its group has ended. */
         boolean hasLeft();
 
         /** {@link #takesJobs} has changed. */

@@ -8,8 +8,8 @@ import java.util.List;
  * Tells whether the stored record of an earlier {@link PublishAttempt} serves for this one too. It
  * does not if a group needs this record and skips that one.
  *
- * @param skippedBy the subscription that gets the message another way; else 0
- * @param readers of a resent publish, the stream's other subscriptions
+ * @param skippedBy the group that gets the message another way; else 0
+ * @param readers of a resent publish, the stream's other groups
  */
 public record Fingerprint(int hash, long skippedBy, List<Long> readers) {
     boolean isServedBy(int storedHash, long storedSkippedBy) {

@@ -81,7 +81,7 @@ public final class Partition implements PartitionWriter {
     public interface Listener {
         void committed(int records);
 
-        /** The first offset that some subscription may read soon. */
+        /** The first offset that some group may read soon. */
         long neededFrom(Partition partition);
 
         /** An append failed; {@code unawaited} of its records have no listener to report that. */

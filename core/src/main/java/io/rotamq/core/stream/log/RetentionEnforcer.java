@@ -44,15 +44,15 @@ public final class RetentionEnforcer {
     private boolean passDue;
     private boolean reportDue;
 
-    /** The subscriptions of the stream. */
+    /** The groups of the stream. */
     public interface Readers {
-        /** The offset before which every subscription has durably acknowledged everything. */
+        /** The offset before which every group has durably acknowledged everything. */
         long acknowledged(Partition partition);
 
         /** The start of the partition has moved. */
         void trimmed(Partition partition);
 
-        /** The age up to which some subscription keeps its finished records; 0 if none does. */
+        /** The age up to which some group keeps its finished records; 0 if none does. */
         long keep();
 
         /** So many kept records go early, to make room on the disk. */
@@ -215,7 +215,7 @@ public final class RetentionEnforcer {
             long acknowledged = readers.acknowledged(partition);
             Callback<Long> trimmed = then;
             if (retention.limitsSize()) {
-                // Also after a failure: a subscription may have been moved past a lost segment.
+                // Also after a failure: a group may have been moved past a lost segment.
                 trimmed =
                         Callback.of(
                                 _ -> index.readAcknowledged(acknowledged, then),

@@ -16,27 +16,27 @@ public enum RowTable {
     DELAYED_TOTALS('t'),
     /** From which offsets on the records have which {@code stream-id}. */
     STREAM_ID('i'),
-    /** The records of parked jobs, by subscription and offset. */
+    /** The records of parked jobs, by group and offset. */
     PARKED_RECORD('p'),
-    /** The offsets of parked jobs, by subscription. */
+    /** The offsets of parked jobs, by group. */
     PARKED_OFFSET('q'),
-    /** The waiting keys that a subscription has no memory for. */
+    /** The waiting keys that a group has no memory for. */
     EVICTED_KEY('e'),
     /** The state of {@code deduplicate} and {@code sequence}. */
     GATE('g'),
     /** The QoS 2 publishes that their sessions may not have answered, by client. */
     RECEIPTS('2'),
-    /** When jobs may be delivered again, by subscription and offset. */
+    /** When jobs may be delivered again, by group and offset. */
     JOB_DELAY('j'),
-    /** The latest jobs that workers with checkpoints have done, by subscription. */
+    /** The latest jobs that workers with checkpoints have done, by group. */
     DONE_JOBS('w'),
-    /** The attempts of failing jobs, by subscription and offset. */
+    /** The attempts of failing jobs, by group and offset. */
     FAILING_JOB('f'),
-    /** The keys whose latest job was given up, by subscription. */
+    /** The keys whose latest job was given up, by group. */
     GIVEN_UP_KEY('k'),
     /** The offsets of the records that have been purged. */
     PURGED('r'),
-    /** The runs of unfinished jobs that a seek has passed, by subscription. */
+    /** The runs of unfinished jobs that a seek has passed, by group. */
     DROPPED_JOBS('x');
 
     private final byte code;

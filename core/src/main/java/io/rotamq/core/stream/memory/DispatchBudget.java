@@ -3,8 +3,8 @@ package io.rotamq.core.stream.memory;
 import java.util.stream.Stream;
 
 /**
- * The heap for all durable subscriptions of a node. Each purpose has a fixed part, so that keys
- * which fail for a day leave the other keys their read-ahead. Any thread.
+ * The heap for all durable groups of a node. Each purpose has a fixed part, so that keys which fail
+ * for a day leave the other keys their read-ahead. Any thread.
  */
 public final class DispatchBudget {
     /** A small limit for queued messages is no reason to slow the durable groups down. */

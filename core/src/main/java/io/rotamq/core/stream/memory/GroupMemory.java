@@ -1,6 +1,6 @@
 package io.rotamq.core.stream.memory;
 
-/** One subscription's part of the {@link DispatchBudget}. Owned by the stream's shard. */
+/** One group's part of the {@link DispatchBudget}. Owned by the stream's shard. */
 public final class GroupMemory {
     private static final int GIVEN_UP_KEY_BYTES = 128;
     private static final int PARKED_JOB_BYTES = 3;

@@ -3,7 +3,7 @@ package io.rotamq.core.stream.memory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Bytes of heap that the subscriptions of a node share for one purpose. Any thread. */
+/** Bytes of heap that the groups of a node share for one purpose. Any thread. */
 public final class HeapPool {
     /** An account reports in steps of this size, so that shards rarely write to the counter. */
     private static final int REPORTED_BYTES = 4_096;
@@ -28,7 +28,7 @@ public final class HeapPool {
         return new Account();
     }
 
-    /** What one subscription has of the pool. Owned by its shard. */
+    /** What one group has of the pool. Owned by its shard. */
     final class Account {
         private long bytes;
         private long reported;
@@ -51,12 +51,12 @@ public final class HeapPool {
             }
         }
 
-        /** What no subscription has; negative if the pool is overdrawn. */
+        /** What no group has; negative if the pool is overdrawn. */
         long free() {
             return capacity - used();
         }
 
-        /** An equal part for each subscription that uses the pool, this one included. */
+        /** An equal part for each group that uses the pool, this one included. */
         long fairShare() {
             return capacity / Math.max(1, holders.get() + (reported == 0 ? 1 : 0));
         }

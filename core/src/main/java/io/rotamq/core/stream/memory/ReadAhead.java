@@ -1,10 +1,10 @@
 package io.rotamq.core.stream.memory;
 
 /**
- * The heap for the records that a subscription has read and not finished, and what follows as it
- * fills. It is as full as the subscription's own limit or the node's pool, whichever is fuller. The
- * quotas shrink well before either is used up, so that a hot key, a slow worker or another group
- * cannot take the room that a new key needs. Owned by the stream's shard.
+ * The heap for the records that a group has read and not finished, and what follows as it fills. It
+ * is as full as the group's own limit or the node's pool, whichever is fuller. The quotas shrink
+ * well before either is used up, so that a hot key, a slow worker or another group cannot take the
+ * room that a new key needs. Owned by the stream's shard.
  */
 public final class ReadAhead {
     /** For an offset that is queued behind the head of its key. */
@@ -13,7 +13,7 @@ public final class ReadAhead {
     /** For a failed record, or for a key without its text. */
     public static final int ENTRY_BYTES = 240;
 
-    /** Of one subscription. */
+    /** Of one group. */
     private static final int MAX_BYTES = 12_000_000;
 
     /** A partition may use this much even if others have exhausted the limit or the pool. */

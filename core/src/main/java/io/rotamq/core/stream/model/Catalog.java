@@ -77,10 +77,10 @@ public final class Catalog {
     }
 
     /** By name, the streams that collect the later jobs of a changing group, with that group. */
-    public Map<String, SubscriptionDefinition> reservedStreams() {
-        Map<String, SubscriptionDefinition> reserved = new TreeMap<>();
+    public Map<String, GroupDefinition> reservedStreams() {
+        Map<String, GroupDefinition> reserved = new TreeMap<>();
         for (StreamDefinition stream : streams.values()) {
-            for (SubscriptionDefinition each : stream.subscriptions()) {
+            for (GroupDefinition each : stream.groups()) {
                 each.changes().forEach(change -> reserved.put(change.stream(), each));
             }
         }
@@ -88,22 +88,22 @@ public final class Catalog {
     }
 
     /** The streams that hold a group's later jobs, in their order; none unless it is changing. */
-    public List<StreamDefinition> laterStreams(SubscriptionDefinition group) {
+    public List<StreamDefinition> laterStreams(GroupDefinition group) {
         return group.changes().stream().flatMap(each -> find(each.stream()).stream()).toList();
     }
 
     /** Those of all groups. */
-    public List<SubscriptionDefinition.FormerStream> formerStreams() {
+    public List<GroupDefinition.FormerStream> formerStreams() {
         return streams.values().stream()
-                .flatMap(stream -> stream.subscriptions().stream())
+                .flatMap(stream -> stream.groups().stream())
                 .flatMap(group -> group.formerStreams().stream())
                 .toList();
     }
 
     /** The group that has had this share name and filter, or is about to get them. */
-    public Optional<SubscriptionDefinition> reserving(SubscriptionFilter name) {
+    public Optional<GroupDefinition> reserving(SubscriptionFilter name) {
         return streams.values().stream()
-                .flatMap(stream -> stream.subscriptions().stream())
+                .flatMap(stream -> stream.groups().stream())
                 .filter(
                         each ->
                                 each.share().equals(name.shareName())
@@ -152,19 +152,18 @@ public final class Catalog {
                                         && capturing(topic).equals(Optional.of(stream)));
     }
 
-    /** The stream that a group is a durable subscription of. */
+    /** The stream that a group is a durable group of. */
     public Optional<StreamDefinition> serving(SubscriptionFilter group) {
         return streams.values().stream()
-                .filter(stream -> stream.subscription(group).isPresent())
+                .filter(stream -> stream.group(group).isPresent())
                 .findFirst();
     }
 
-    /** The subscriptions of a stream that it does not have in this catalog. */
-    public List<SubscriptionDefinition> missing(StreamDefinition stream) {
+    /** The groups of a stream that it does not have in this catalog. */
+    public List<GroupDefinition> missing(StreamDefinition stream) {
         Set<Long> ids = new HashSet<>();
-        find(stream.name())
-                .ifPresent(same -> same.subscriptions().forEach(each -> ids.add(each.id())));
-        return stream.subscriptions().stream().filter(each -> !ids.contains(each.id())).toList();
+        find(stream.name()).ifPresent(same -> same.groups().forEach(each -> ids.add(each.id())));
+        return stream.groups().stream().filter(each -> !ids.contains(each.id())).toList();
     }
 
     /** Adds a stream, or replaces the one of the same name. */
@@ -175,15 +174,15 @@ public final class Catalog {
     }
 
     /**
-     * Like {@link #with}, but subscriptions that the stream does not mention stay, and paused ones
-     * stay paused.
+     * Like {@link #with}, but groups that the stream does not mention stay, and paused ones stay
+     * paused.
      */
     public Catalog merge(StreamDefinition stream) {
         StreamDefinition merged = stream;
-        for (SubscriptionDefinition old :
-                find(stream.name()).map(StreamDefinition::subscriptions).orElse(List.of())) {
-            SubscriptionDefinition next = stream.subscription(old.group()).orElse(old);
-            // An age was fixed to a time when the subscription was created.
+        for (GroupDefinition old :
+                find(stream.name()).map(StreamDefinition::groups).orElse(List.of())) {
+            GroupDefinition next = stream.group(old.group()).orElse(old);
+            // An age was fixed to a time when the group was created.
             Position start = next.start() instanceof Position.Ago ? old.start() : next.start();
             merged = merged.with(next.withStart(start).withPaused(old.paused()).withChangesOf(old));
         }
@@ -191,17 +190,17 @@ public final class Catalog {
     }
 
     /**
-     * Fixes the start of each subscription that the previous catalog lacks; see {@link
+     * Fixes the start of each group that the previous catalog lacks; see {@link
      * Position#forCursor}.
      */
     public Catalog withStartsAt(long now, Catalog previous) throws StreamException {
         Catalog next = new Catalog(streams.values());
         for (StreamDefinition stream : streams.values()) {
-            List<SubscriptionDefinition> fixed = new ArrayList<>();
-            for (SubscriptionDefinition each : stream.subscriptions()) {
+            List<GroupDefinition> fixed = new ArrayList<>();
+            for (GroupDefinition each : stream.groups()) {
                 boolean exists =
                         previous.find(stream.name())
-                                .flatMap(old -> old.subscription(each.group()))
+                                .flatMap(old -> old.group(each.group()))
                                 .isPresent();
                 fixed.add(
                         each.withStart(
@@ -214,18 +213,17 @@ public final class Catalog {
         return next;
     }
 
-    /** Records that a subscription has imported its backlog, unless it has been deleted. */
+    /** Records that a group has imported its backlog, unless it has been deleted. */
     public Catalog withImported(SubscriptionFilter group, long id) {
         return serving(group)
                 .flatMap(
                         stream ->
-                                stream.subscription(id)
+                                stream.group(id)
                                         .map(
                                                 each ->
                                                         stream.with(
                                                                 each.withBacklog(
-                                                                        SubscriptionDefinition
-                                                                                .Backlog
+                                                                        GroupDefinition.Backlog
                                                                                 .IMPORTED))))
                 .map(this::with)
                 .orElse(this);
@@ -283,8 +281,8 @@ public final class Catalog {
 
     public static List<TopicName> deadLetterTopics(StreamDefinition stream) {
         List<TopicName> topics = new ArrayList<>();
-        for (SubscriptionDefinition subscription : stream.subscriptions()) {
-            TopicName topic = subscription.retry().deadLetterTopic();
+        for (GroupDefinition group : stream.groups()) {
+            TopicName topic = group.retry().deadLetterTopic();
             if (topic != null) {
                 topics.add(topic);
             }
@@ -354,14 +352,13 @@ public final class Catalog {
         if (stream.equals(old)) {
             return stream;
         }
-        List<SubscriptionDefinition> subscriptions = new ArrayList<>();
-        for (SubscriptionDefinition each : stream.subscriptions()) {
-            Optional<SubscriptionDefinition> known =
-                    old == null ? Optional.empty() : old.subscription(each.group());
-            subscriptions.add(
-                    each.withId(known.map(SubscriptionDefinition::id).orElseGet(ids::getAsLong)));
+        List<GroupDefinition> groups = new ArrayList<>();
+        for (GroupDefinition each : stream.groups()) {
+            Optional<GroupDefinition> known =
+                    old == null ? Optional.empty() : old.group(each.group());
+            groups.add(each.withId(known.map(GroupDefinition::id).orElseGet(ids::getAsLong)));
         }
-        return stream.with(old == null ? ids.getAsLong() : old.id(), subscriptions)
+        return stream.with(old == null ? ids.getAsLong() : old.id(), groups)
                 .with((old == null ? SlotMap.NONE : old.slots()).declared(stream.slots()));
     }
 }

@@ -54,28 +54,28 @@ final class CatalogRules {
             }
         }
         checkRejectedTopics(stream);
-        if (stream.subscriptions().size() > StreamDefinition.MAX_SUBSCRIPTIONS) {
+        if (stream.groups().size() > StreamDefinition.MAX_SUBSCRIPTIONS) {
             throw invalid(
                     stream,
                     "no more than " + StreamDefinition.MAX_SUBSCRIPTIONS + " subscriptions");
         }
         Set<SubscriptionFilter> groups = new HashSet<>();
-        for (SubscriptionDefinition subscription : stream.subscriptions()) {
-            if (!groups.add(subscription.group())) {
-                throw invalid(stream, subscription.group() + " is declared twice");
+        for (GroupDefinition group : stream.groups()) {
+            if (!groups.add(group.group())) {
+                throw invalid(stream, group.group() + " is declared twice");
             }
-            checkSubscription(stream, subscription);
-            checkAffinity(stream, subscription, old);
+            checkGroup(stream, group);
+            checkAffinity(stream, group, old);
         }
     }
 
     /** A group of another type may keep its affinity, for when it is key_shared again. */
     private static void checkAffinity(
-            StreamDefinition stream, SubscriptionDefinition group, @Nullable StreamDefinition old)
+            StreamDefinition stream, GroupDefinition group, @Nullable StreamDefinition old)
             throws StreamException {
         boolean kept =
                 old != null
-                        && old.subscription(group.group())
+                        && old.group(group.group())
                                 .filter(each -> each.get(GroupOption.AFFINITY) == KeyAffinity.NONE)
                                 .isPresent();
         if (!kept && !group.equals(group.withoutUnusedAffinity())) {
@@ -88,7 +88,7 @@ final class CatalogRules {
         if (!stream.topics().equals(List.of(DelayedStream.FILTER))
                 || (old != null && !old.topics().equals(stream.topics()))
                 || stream.partitions() != 1
-                || !stream.subscriptions().isEmpty()
+                || !stream.groups().isEmpty()
                 || !stream.gate().equals(GateOptions.NONE)) {
             throw invalid(
                     stream,
@@ -113,9 +113,9 @@ final class CatalogRules {
         }
     }
 
-    private static void checkSubscription(
-            StreamDefinition stream, SubscriptionDefinition subscription) throws StreamException {
-        SubscriptionFilter group = subscription.group();
+    private static void checkGroup(StreamDefinition stream, GroupDefinition definition)
+            throws StreamException {
+        SubscriptionFilter group = definition.group();
         if (!group.equals(SubscriptionFilter.parse(group.toString()))) {
             throw invalid(
                     stream,
@@ -123,7 +123,7 @@ final class CatalogRules {
                             + " is not a shared subscription; share is one topic level without"
                             + " wildcards, and filter has no $share prefix");
         }
-        if (!stream.covers(subscription.filter())) {
+        if (!stream.covers(definition.filter())) {
             throw invalid(
                     stream,
                     group
@@ -131,7 +131,7 @@ final class CatalogRules {
                             + " topics "
                             + stream.topics());
         }
-        TopicName deadLetters = subscription.retry().deadLetterTopic();
+        TopicName deadLetters = definition.retry().deadLetterTopic();
 
         if (deadLetters != null && RESERVED.matcher(deadLetters.toString()).matches()) {
             throw invalid(
@@ -157,8 +157,8 @@ final class CatalogRules {
 
     private static void checkPair(StreamDefinition stream, StreamDefinition other)
             throws StreamException {
-        for (SubscriptionDefinition each : stream.subscriptions()) {
-            if (other.subscription(each.group()).isPresent()) {
+        for (GroupDefinition each : stream.groups()) {
+            if (other.group(each.group()).isPresent()) {
                 throw StreamException.conflict(
                         "stream %s: %s reads stream %s already, and a group reads one stream; choose another share name"
                                 .formatted(stream.name(), each.group(), other.name()));

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The jobs of a durable subscription at one moment.
+ * The jobs of a durable group at one moment.
  *
  * @param jobTimeMicros the recent mean time that a job takes its worker; 0 if unknown
  * @param runnable how many workers could be busy now; with {@code key_shared} a lower bound
@@ -100,13 +100,13 @@ public record JobStatus(
     }
 
     /** Adds the part of another node. The slower node's job time stands for both. */
-    public JobStatus plus(JobStatus other, SubscriptionType type) {
+    public JobStatus plus(JobStatus other, GroupType type) {
         Map<String, WorkerJobs> byId = new LinkedHashMap<>();
         Stream.concat(workerJobs.stream(), other.workerJobs.stream())
                 .forEach(each -> byId.merge(each.clientId, each, WorkerJobs::plus));
         return new JobStatus(
                 Math.max(jobTimeMicros, other.jobTimeMicros),
-                type == SubscriptionType.EXCLUSIVE
+                type == GroupType.EXCLUSIVE
                         ? Math.max(runnable, other.runnable)
                         : runnable + other.runnable,
                 Stream.concat(running.stream(), other.running.stream())

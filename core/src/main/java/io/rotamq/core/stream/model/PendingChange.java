@@ -1,6 +1,6 @@
 package io.rotamq.core.stream.model;
 
-import io.rotamq.core.stream.model.SubscriptionDefinition.Change;
+import io.rotamq.core.stream.model.GroupDefinition.Change;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,13 +10,13 @@ import java.util.List;
  *
  * @param index its place among the group's changes
  */
-public record PendingChange(StreamDefinition source, SubscriptionDefinition group, int index) {
+public record PendingChange(StreamDefinition source, GroupDefinition group, int index) {
 
     /** Those of each group in their order. */
     public static List<PendingChange> all(Catalog catalog) {
         List<PendingChange> all = new ArrayList<>();
         for (StreamDefinition stream : catalog.streams()) {
-            for (SubscriptionDefinition group : stream.subscriptions()) {
+            for (GroupDefinition group : stream.groups()) {
                 List<StreamDefinition> later = catalog.laterStreams(group);
                 for (int i = 0; i < later.size(); i++) {
                     all.add(new PendingChange(i == 0 ? stream : later.get(i - 1), group, i));
@@ -26,7 +26,7 @@ public record PendingChange(StreamDefinition source, SubscriptionDefinition grou
         return all;
     }
 
-    /** That of the subscription. A later stream has none yet, so its own stands in. */
+    /** That of the group. A later stream has none yet, so its own stands in. */
     public long id() {
         return index == 0 ? group.id() : source.id();
     }

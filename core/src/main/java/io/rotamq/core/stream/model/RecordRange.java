@@ -6,7 +6,7 @@ package io.rotamq.core.stream.model;
  * @param offset of the first record
  * @param position the {@linkplain StreamRecord#position byte position} of the first record
  * @param bytes 0 if unknown
- * @param acknowledged whether every subscription has acknowledged them all
+ * @param acknowledged whether every group has acknowledged them all
  */
 public record RecordRange(
         int partition,

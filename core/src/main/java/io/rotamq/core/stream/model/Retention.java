@@ -4,7 +4,7 @@ package io.rotamq.core.stream.model;
  * When a stream removes its oldest messages. Limits are for all partitions together; 0 is none.
  *
  * @param maxAge in milliseconds
- * @param untilAcknowledged also remove what every subscription has acknowledged
+ * @param untilAcknowledged also remove what every group has acknowledged
  */
 public record Retention(long maxAge, long maxBytes, long maxMessages, boolean untilAcknowledged) {
     public static final Retention FOREVER = new Retention(0, 0, 0, false);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A declared stream.
  *
  * @param id tells it from deleted streams of the same name; 0 until the catalog assigns it
- * @param clientSubscriptions whether SUBSCRIBE may declare durable subscriptions
+ * @param clientSubscriptions whether SUBSCRIBE may declare durable groups
  */
 public record StreamDefinition(
         long id,
@@ -27,7 +27,7 @@ public record StreamDefinition(
         RoutingKey key,
         Retention retention,
         boolean clientSubscriptions,
-        List<SubscriptionDefinition> subscriptions,
+        List<GroupDefinition> groups,
         GateOptions gate,
         SlotMap slots) {
     public static final int MAX_PARTITIONS = 256;
@@ -35,7 +35,7 @@ public record StreamDefinition(
 
     public StreamDefinition {
         topics = List.copyOf(topics);
-        subscriptions = List.copyOf(subscriptions);
+        groups = List.copyOf(groups);
         assert slots.wanted() <= partitions;
     }
 
@@ -43,12 +43,12 @@ public record StreamDefinition(
      * The type of a group that is made on this stream without one. A key that the operator has
      * chosen asks for its order; that of a stream for dead letters is the broker's choice.
      */
-    public SubscriptionType defaultType() {
+    public GroupType defaultType() {
         boolean keyed =
                 gate.isOn()
                         || !(key.equals(RoutingKey.BY_CLIENT_ID)
                                 || key.equals(DefaultDeadLetters.KEY));
-        return keyed ? SubscriptionType.KEY_SHARED : SubscriptionType.SHARED;
+        return keyed ? GroupType.KEY_SHARED : GroupType.SHARED;
     }
 
     public StreamDefinition with(GateOptions next) {
@@ -60,7 +60,7 @@ public record StreamDefinition(
                 key,
                 retention,
                 clientSubscriptions,
-                subscriptions,
+                groups,
                 next,
                 slots);
     }
@@ -74,7 +74,7 @@ public record StreamDefinition(
                 key,
                 retention,
                 clientSubscriptions,
-                subscriptions,
+                groups,
                 gate,
                 next);
     }
@@ -99,9 +99,9 @@ public record StreamDefinition(
         return List.of(index);
     }
 
-    /** The highest identifier of the stream and its subscriptions. */
+    /** The highest identifier of the stream and its groups. */
     public long highestId() {
-        return subscriptions.stream().mapToLong(SubscriptionDefinition::id).reduce(id, Math::max);
+        return groups.stream().mapToLong(GroupDefinition::id).reduce(id, Math::max);
     }
 
     public boolean captures(TopicName topic) {
@@ -122,23 +122,22 @@ public record StreamDefinition(
                                         .anyMatch(each -> TopicFilters.overlap(own, each)));
     }
 
-    public Optional<SubscriptionDefinition> subscription(long subscriptionId) {
-        return subscriptions.stream().filter(each -> each.id() == subscriptionId).findFirst();
+    public Optional<GroupDefinition> group(long subscriptionId) {
+        return groups.stream().filter(each -> each.id() == subscriptionId).findFirst();
     }
 
-    public Optional<SubscriptionDefinition> subscription(SubscriptionFilter group) {
-        return subscriptions.stream().filter(each -> each.group().equals(group)).findFirst();
+    public Optional<GroupDefinition> group(SubscriptionFilter group) {
+        return groups.stream().filter(each -> each.group().equals(group)).findFirst();
     }
 
     /**
-     * Finds a subscription by its share name.
+     * Finds a group by its share name.
      *
-     * @param filter needed only if several subscriptions have that share name
+     * @param filter needed only if several groups have that share name
      */
-    public SubscriptionDefinition subscription(String share, @Nullable String filter)
-            throws StreamException {
-        List<SubscriptionDefinition> found =
-                subscriptions.stream()
+    public GroupDefinition group(String share, @Nullable String filter) throws StreamException {
+        List<GroupDefinition> found =
+                groups.stream()
                         .filter(each -> each.share().equals(share))
                         .filter(each -> filter == null || each.filter().toString().equals(filter))
                         .toList();
@@ -152,23 +151,20 @@ public record StreamDefinition(
             throw StreamException.invalid(
                     "several durable groups are named \"%s\"; give the filter, one of %s"
                             .formatted(
-                                    share,
-                                    found.stream().map(SubscriptionDefinition::filter).toList()));
+                                    share, found.stream().map(GroupDefinition::filter).toList()));
         }
         return found.getFirst();
     }
 
-    /** Adds a subscription, or replaces the one of the same share group. */
-    public StreamDefinition with(SubscriptionDefinition subscription) {
-        List<SubscriptionDefinition> all = new ArrayList<>(subscriptions);
-        subscription(subscription.group())
-                .ifPresentOrElse(
-                        old -> all.set(all.indexOf(old), subscription),
-                        () -> all.add(subscription));
+    /** Adds a group, or replaces the one of the same group. */
+    public StreamDefinition with(GroupDefinition group) {
+        List<GroupDefinition> all = new ArrayList<>(groups);
+        group(group.group())
+                .ifPresentOrElse(old -> all.set(all.indexOf(old), group), () -> all.add(group));
         return with(id, all);
     }
 
-    public StreamDefinition with(long newId, List<SubscriptionDefinition> all) {
+    public StreamDefinition with(long newId, List<GroupDefinition> all) {
         return new StreamDefinition(
                 newId,
                 name,
@@ -183,16 +179,15 @@ public record StreamDefinition(
     }
 
     public StreamDefinition without(SubscriptionFilter group) {
-        return with(
-                id, subscriptions.stream().filter(each -> !each.group().equals(group)).toList());
+        return with(id, groups.stream().filter(each -> !each.group().equals(group)).toList());
     }
 
     /**
-     * The subscription that skips new records, because its later jobs go to another stream. A
-     * record can name only one, which is the one that does not know its ends yet, if there is one.
+     * The group that skips new records, because its later jobs go to another stream. A record can
+     * name only one, which is the one that does not know its ends yet, if there is one.
      */
-    public Optional<SubscriptionDefinition> leaving() {
-        return subscriptions.stream()
+    public Optional<GroupDefinition> leaving() {
+        return groups.stream()
                 .filter(each -> each.change() != null)
                 .min(
                         Comparator.comparing(
@@ -201,26 +196,26 @@ public record StreamDefinition(
 
     /** Whether it only holds the earlier jobs of its groups, which have all changed. */
     public boolean isRetiring() {
-        return subscriptions.stream()
-                .map(SubscriptionDefinition::change)
+        return groups.stream()
+                .map(GroupDefinition::change)
                 .anyMatch(change -> change != null && change.retires());
     }
 
     /** Whether a group changes twice, or several groups leave it. */
     public boolean hasSeveralChanges() {
-        return (isRetiring() && subscriptions.size() > 1)
-                || subscriptions.stream().anyMatch(each -> each.changes().size() > 1);
+        return (isRetiring() && groups.size() > 1)
+                || groups.stream().anyMatch(each -> each.changes().size() > 1);
     }
 
-    /** The subscription that is importing a backlog; there is at most one. */
-    public Optional<SubscriptionDefinition> importing() {
-        return subscriptions.stream()
-                .filter(each -> each.backlog() == SubscriptionDefinition.Backlog.IMPORTING)
+    /** The group that is importing a backlog; there is at most one. */
+    public Optional<GroupDefinition> importing() {
+        return groups.stream()
+                .filter(each -> each.backlog() == GroupDefinition.Backlog.IMPORTING)
                 .findFirst();
     }
 
-    /** The longest {@code keep} of its subscriptions, in milliseconds. */
+    /** The longest {@code keep} of its groups, in milliseconds. */
     public long keep() {
-        return subscriptions.stream().mapToLong(each -> each.get(GroupOption.KEEP)).max().orElse(0);
+        return groups.stream().mapToLong(each -> each.get(GroupOption.KEEP)).max().orElse(0);
     }
 }

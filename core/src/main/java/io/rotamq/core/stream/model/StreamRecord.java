@@ -56,8 +56,7 @@ public final class StreamRecord {
     /**
      * Encodes a message, which must be {@linkplain #stamp stamped} before it is stored.
      *
-     * @param target the only subscription that gets it; if negated, the only one that does not; 0
-     *     for all
+     * @param target the only group that gets it; if negated, the only one that does not; 0 for all
      */
     public static byte[] encode(Publish publish, String publisher, String key, long target) {
         byte[] keyBytes = key.getBytes(UTF_8);
@@ -153,12 +152,12 @@ public final class StreamRecord {
     }
 
     /**
-     * False for another subscription's redriven or imported message, and for the original of an
-     * imported one.
+     * False for another group's redriven or imported message, and for the original of an imported
+     * one.
      */
-    public boolean isFor(long subscription) {
+    public boolean isFor(long groupId) {
         long target = target();
-        return target == 0 || (target > 0 ? target == subscription : target != -subscription);
+        return target == 0 || (target > 0 ? target == groupId : target != -groupId);
     }
 
     /** As it was given to {@link #encode}. */

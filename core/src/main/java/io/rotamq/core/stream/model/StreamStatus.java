@@ -20,7 +20,7 @@ public record StreamStatus(
         StreamDefinition definition,
         long appended,
         List<PartitionStatus> partitions,
-        List<SubscriptionStatus> subscriptions,
+        List<GroupStatus> groups,
         List<String> unreachable,
         Map<GateFigure, Long> gate,
         KeySample keys) {

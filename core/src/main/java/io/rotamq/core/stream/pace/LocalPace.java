@@ -2,7 +2,7 @@ package io.rotamq.core.stream.pace;
 
 import io.rotamq.core.loop.EventLoop;
 
-/** The pace of a subscription whose partitions are all on this node. */
+/** The pace of a group whose partitions are all on this node. */
 public final class LocalPace extends Pace {
     private final DeliveryBucket bucket;
 

@@ -5,7 +5,7 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 
 /**
- * Lets the deliveries of one subscription on one node begin within {@code max-rate} and {@code
+ * Lets the deliveries of one group on one node begin within {@code max-rate} and {@code
  * max-running}. A job runs from its delivery to the end of that attempt, so one in back-off does
  * not count.
  */
@@ -28,7 +28,7 @@ public abstract class Pace {
         wake = dispatch;
     }
 
-    /** Applies a subscription's limits. */
+    /** Applies a group's limits. */
     public final void configure(GroupOptions options) {
         DeliveryRate nextRate = options.get(GroupOption.MAX_RATE);
         int nextMaxRunning = options.get(GroupOption.MAX_RUNNING);

@@ -12,13 +12,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands a subscription's permits to the leaders in turn. It stores nothing: after an election it
- * begins with an empty bucket, and waits until every node has reported the jobs that still run.
+ * Hands a group's permits to the leaders in turn. It stores nothing: after an election it begins
+ * with an empty bucket, and waits until every node has reported the jobs that still run.
  *
  * <p>A fixed share for each leader would slow a busy partition, and cannot divide a limit of one.
  */
 final class PermitCoordinator {
-    private final long subscription;
+    private final long groupId;
     private final StreamPeers peers;
     private final Pace limits;
     private final DeliveryBucket bucket;
@@ -43,8 +43,8 @@ final class PermitCoordinator {
         }
     }
 
-    PermitCoordinator(long subscription, StreamPeers peers, EventLoop loop, Pace limits) {
-        this.subscription = subscription;
+    PermitCoordinator(long groupId, StreamPeers peers, EventLoop loop, Pace limits) {
+        this.groupId = groupId;
         this.peers = peers;
         this.limits = limits;
         this.bucket = new DeliveryBucket(loop, this::distribute);
@@ -74,7 +74,7 @@ final class PermitCoordinator {
             accounts.remove(from);
         } else if (account == null || account.demand.term() != demand.term()) {
             accounts.put(from, new Account(demand));
-            peers.send(from, new PermitGrant(subscription, demand.term(), 0));
+            peers.send(from, new PermitGrant(groupId, demand.term(), 0));
         } else {
             bucket.refund(demand.unused() - account.demand.unused());
             account.demand = demand;
@@ -104,9 +104,7 @@ final class PermitCoordinator {
                 (peer, account) -> {
                     Integer permits = grants.get(peer);
                     if (permits != null) {
-                        peers.send(
-                                peer,
-                                new PermitGrant(subscription, account.demand.term(), permits));
+                        peers.send(peer, new PermitGrant(groupId, account.demand.term(), permits));
                     }
                 });
     }

@@ -10,14 +10,14 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pace of a subscription in a cluster. Each delivery needs a permit from one coordinator, the
- * leader of the first partition that has one. A permit that cannot be used at once is given back,
- * so an idle leader holds none. Without limits nothing is sent.
+ * The pace of a group in a cluster. Each delivery needs a permit from one coordinator, the leader
+ * of the first partition that has one. A permit that cannot be used at once is given back, so an
+ * idle leader holds none. Without limits nothing is sent.
  */
 public final class SharedPace extends Pace {
     private static final int MAX_WANTED = 1_024;
 
-    private final long subscription;
+    private final long groupId;
     private final StreamPeers peers;
     private final IntSupplier countUntracked;
     private final PermitCoordinator own;
@@ -43,12 +43,11 @@ public final class SharedPace extends Pace {
     /**
      * @param countUntracked the jobs that this node's workers have from leaders that are gone
      */
-    public SharedPace(
-            long subscription, StreamPeers peers, EventLoop loop, IntSupplier countUntracked) {
-        this.subscription = subscription;
+    public SharedPace(long groupId, StreamPeers peers, EventLoop loop, IntSupplier countUntracked) {
+        this.groupId = groupId;
         this.peers = peers;
         this.countUntracked = countUntracked;
-        this.own = new PermitCoordinator(subscription, peers, loop, this);
+        this.own = new PermitCoordinator(groupId, peers, loop, this);
     }
 
     @Override
@@ -63,7 +62,7 @@ public final class SharedPace extends Pace {
     public void peersChanged() {
         StreamPeer next = isLimited() ? PermitCoordinator.among(peers) : null;
         if (coordinator != null && !coordinator.equals(next)) {
-            peers.send(coordinator, PermitDemand.withdrawal(subscription));
+            peers.send(coordinator, PermitDemand.withdrawal(groupId));
         }
         if (next == null || !next.equals(coordinator)) {
             coordinator = next;
@@ -84,7 +83,7 @@ public final class SharedPace extends Pace {
             untracked = countUntracked.getAsInt();
         }
         if (!answered) {
-            reported = null; // The coordinator may not have known the subscription yet.
+            reported = null; // The coordinator may not have known the group yet.
         }
         report();
     }
@@ -138,7 +137,7 @@ public final class SharedPace extends Pace {
         }
         PermitDemand demand =
                 new PermitDemand(
-                        subscription,
+                        groupId,
                         term,
                         epochs,
                         received,

@@ -20,8 +20,8 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of one subscription and partition that wait for a delayed job, and for which memory has
- * no room. A row gives the offset of each key's job, and counts only while that offset is in {@link
+ * The keys of one group and partition that wait for a delayed job, and for which memory has no
+ * room. A row gives the offset of each key's job, and counts only while that offset is in {@link
  * #heads}. So the rows need not survive anything: a new dispatcher evicts keys anew.
  */
 public final class EvictedKeys {
@@ -36,7 +36,7 @@ public final class EvictedKeys {
     private static final int KNOWN_KEYS = 1_024;
 
     private final OwnedLog log;
-    private final long subscription;
+    private final long groupId;
     private final Owner owner;
     private final SparseOffsets heads = new SparseOffsets();
 
@@ -73,20 +73,20 @@ public final class EvictedKeys {
         boolean isClosed();
     }
 
-    public EvictedKeys(OwnedLog log, long subscription, Owner owner) {
+    public EvictedKeys(OwnedLog log, long groupId, Owner owner) {
         this.log = log;
-        this.subscription = subscription;
+        this.groupId = groupId;
         this.owner = owner;
         log.scanRows(
-                rowsOf(subscription),
+                rowsOf(groupId),
                 1,
                 1,
                 Callback.of(rows -> stale |= !rows.isEmpty(), _ -> stale = true));
     }
 
-    static Log.RowRange rowsOf(long subscription) {
+    static Log.RowRange rowsOf(long groupId) {
         return Log.RowRange.withPrefix(
-                RowTable.EVICTED_KEY.key(Long.BYTES).putLong(subscription).array());
+                RowTable.EVICTED_KEY.key(Long.BYTES).putLong(groupId).array());
     }
 
     public long size() {
@@ -197,7 +197,7 @@ public final class EvictedKeys {
         }
         List<RowChange> changes = new ArrayList<>();
         if (clears) {
-            changes.add(new RowChange.DeleteRange(rowsOf(subscription)));
+            changes.add(new RowChange.DeleteRange(rowsOf(groupId)));
             stale = false;
         }
         Map<String, Long> batch = new LinkedHashMap<>();
@@ -258,7 +258,7 @@ public final class EvictedKeys {
         byte[] bytes = key.getBytes(UTF_8);
         return RowTable.EVICTED_KEY
                 .key(Long.BYTES + bytes.length)
-                .putLong(subscription)
+                .putLong(groupId)
                 .put(bytes)
                 .array();
     }

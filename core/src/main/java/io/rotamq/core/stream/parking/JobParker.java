@@ -85,7 +85,7 @@ public final class JobParker {
      *
      * @param end the first offset that the saved cursor has not read
      * @param failing whether any job of the partition is failing or delayed
-     * @param room how many more jobs the subscription may park
+     * @param room how many more jobs the group may park
      * @param maxCursorBytes the encoded size that the cursor may have
      */
     public void tick(long end, boolean failing, long room, int maxCursorBytes) {

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The jobs of one subscription and partition whose records have been copied to rows, so that the
- * cursor and retention can pass them. They keep their offsets, and so their order.
+ * The jobs of one group and partition whose records have been copied to rows, so that the cursor
+ * and retention can pass them. They keep their offsets, and so their order.
  *
  * <p>A finished job's rows are deleted no later than the cursor is saved. Otherwise a crash could
  * bring it back after later jobs of its key.
@@ -38,17 +38,17 @@ public final class ParkedJobs {
 
     private boolean closed;
 
-    public ParkedJobs(Partition partition, long subscription, UnfinishedOffsets unfinished) {
+    public ParkedJobs(Partition partition, long groupId, UnfinishedOffsets unfinished) {
         this.partition = partition;
         this.unfinished = unfinished;
-        this.rows = new ParkedRows(subscription);
+        this.rows = new ParkedRows(groupId);
         unfinished.copyFinished = offset -> deletions.addAll(rows.delete(offset));
     }
 
-    /** Deletes all that this package stores for a subscription. */
-    public static List<RowChange> deletion(long subscription) {
-        List<RowChange> all = new ArrayList<>(new ParkedRows(subscription).delete(0, END));
-        all.add(new RowChange.DeleteRange(EvictedKeys.rowsOf(subscription)));
+    /** Deletes all that this package stores for a group. */
+    public static List<RowChange> deletion(long groupId) {
+        List<RowChange> all = new ArrayList<>(new ParkedRows(groupId).delete(0, END));
+        all.add(new RowChange.DeleteRange(EvictedKeys.rowsOf(groupId)));
         return all;
     }
 

@@ -9,10 +9,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The stored form of one subscription's parked jobs. Each has two rows under its offset: its
- * record, and an empty one, so that a new leader finds the offsets without reading the payloads.
+ * The stored form of one group's parked jobs. Each has two rows under its offset: its record, and
+ * an empty one, so that a new leader finds the offsets without reading the payloads.
  */
-record ParkedRows(long subscription) {
+record ParkedRows(long groupId) {
     private static final byte[] EMPTY = {};
 
     List<RowChange> store(StreamRecord record) {
@@ -50,6 +50,6 @@ record ParkedRows(long subscription) {
     }
 
     private byte[] key(RowTable table, long offset) {
-        return table.key(2 * Long.BYTES).putLong(subscription).putLong(offset).array();
+        return table.key(2 * Long.BYTES).putLong(groupId).putLong(offset).array();
     }
 }

@@ -2,15 +2,14 @@ package io.rotamq.core.stream.parking;
 
 import io.rotamq.core.stream.memory.DispatchBudget;
 
-/** When the subscriptions of a node park jobs. Any thread. */
+/** When the groups of a node park jobs. Any thread. */
 public final class ParkingPolicy {
 
     private volatile Limits limits = Limits.DEFAULTS;
     private volatile DispatchBudget budget = DispatchBudget.of(0);
 
     /**
-     * The thresholds of one subscription. The node's {@link DispatchBudget} may lower the last
-     * three.
+     * The thresholds of one group. The node's {@link DispatchBudget} may lower the last three.
      *
      * @param finishedBehind so many finished records behind an unfinished job get it parked
      * @param cursorBytes bounds the unfinished offsets in a partition's cursor
@@ -30,7 +29,7 @@ public final class ParkingPolicy {
         return budget;
     }
 
-    /** Applies to the subscriptions that start afterwards. */
+    /** Applies to the groups that start afterwards. */
     public void budget(DispatchBudget next) {
         budget = next;
     }

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 
 /**
- * The offsets that a subscription has read and not finished. Those in the log are stored with the
- * cursor; the parked ones are found again in the rows of {@link ParkedJobs}.
+ * The offsets that a group has read and not finished. Those in the log are stored with the cursor;
+ * the parked ones are found again in the rows of {@link ParkedJobs}.
  */
 public final class UnfinishedOffsets {
     private static final long NONE = Long.MAX_VALUE;

@@ -1,6 +1,6 @@
 /**
- * Keeps a durable subscription's failing jobs from holding the log or the heap: their records, and
- * the keys that wait for them, move to the partition's rows. Runs on the stream's shard.
+ * Keeps a durable group's failing jobs from holding the log or the heap: their records, and the
+ * keys that wait for them, move to the partition's rows. Runs on the stream's shard.
  */
 @NullMarked
 package io.rotamq.core.stream.parking;

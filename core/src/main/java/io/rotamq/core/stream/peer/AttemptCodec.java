@@ -11,11 +11,11 @@ final class AttemptCodec {
     private AttemptCodec() {}
 
     static void write(Encoder out, RunningAttempts message) {
-        out.number(message.subscription()).list(message.attempts(), each -> write(out, each));
+        out.number(message.groupId()).list(message.attempts(), each -> write(out, each));
     }
 
     static void write(Encoder out, AttemptResults message) {
-        out.number(message.subscription()).list(message.results(), each -> write(out, each));
+        out.number(message.groupId()).list(message.results(), each -> write(out, each));
     }
 
     private static void write(Encoder out, Attempt attempt) {

@@ -19,7 +19,7 @@ final class FeedbackCodec {
 
     static void write(Encoder out, Feedback feedback) {
         List<Settlement> all = feedback.settlements();
-        out.number(feedback.subscription());
+        out.number(feedback.groupId());
         out.list(
                 all,
                 each ->
@@ -47,7 +47,7 @@ final class FeedbackCodec {
     }
 
     static Feedback read(Decoder in) {
-        long subscription = in.number();
+        long groupId = in.number();
         List<Settlement> all =
                 in.list(
                         () ->
@@ -67,7 +67,7 @@ final class FeedbackCodec {
                             nearest.id(),
                             new JobResult(in.constant(KINDS), in.number() - 1, in.text())));
         }
-        return new Feedback(subscription, all, allowances);
+        return new Feedback(groupId, all, allowances);
     }
 
     private static Allowance readAllowance(Decoder in) {

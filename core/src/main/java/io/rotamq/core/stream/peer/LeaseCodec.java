@@ -14,7 +14,7 @@ final class LeaseCodec {
     static void write(Encoder out, LeaseReported message) {
         LeaseReport report = message.report();
         LeaseReport.Term term = report.term();
-        out.number(message.subscription()).list(message.epochs(), out::number);
+        out.number(message.groupId()).list(message.epochs(), out::number);
         write(out, report.id()).text(report.clientId()).constant(report.state());
         out.number(term.duration()).number(term.silence()).number(term.interval());
         write(out, report.mark()).list(report.running(), each -> write(out, each));
@@ -42,8 +42,7 @@ final class LeaseCodec {
 
     static void write(Encoder out, LeaseConfirmed message) {
         LeaseConfirmation confirmation = message.confirmation();
-        write(out.number(message.subscription()), confirmation.id())
-                .number(confirmation.partition());
+        write(out.number(message.groupId()), confirmation.id()).number(confirmation.partition());
         write(out, confirmation.mark()).list(confirmation.refused(), each -> write(out, each));
         out.list(confirmation.unsaved(), out::number);
     }

@@ -77,11 +77,10 @@ final class MessageCodec {
             case Reply m -> out.number('r').number(m.id()).bytes(m.body());
             case Refusal m -> out.number('x').number(m.id()).constant(m.kind()).text(m.reason());
             case Workers m -> writeWorkers(out.number('M'), m);
-            case Assignment m ->
-                    out.number('F').number(m.subscription()).list(m.clientIds(), out::text);
+            case Assignment m -> out.number('F').number(m.groupId()).list(m.clientIds(), out::text);
             case Deliveries m ->
                     out.number('D')
-                            .number(m.subscription())
+                            .number(m.groupId())
                             .number(m.worker())
                             .number(m.generation())
                             .number(m.firstId())
@@ -92,16 +91,15 @@ final class MessageCodec {
                                                     out.number(each.partition()), each.publish()));
             case Feedback m -> FeedbackCodec.write(out.number('d'), m);
             case Superseded m ->
-                    out.number('U').number(m.subscription()).number(m.worker()).number(m.id());
+                    out.number('U').number(m.groupId()).number(m.worker()).number(m.id());
             case RunningAttempts m -> AttemptCodec.write(out.number('J'), m);
             case AttemptResults m -> AttemptCodec.write(out.number('j'), m);
             case PeerMessage.LeaseReported m -> LeaseCodec.write(out.number('H'), m);
             case PeerMessage.LeaseConfirmed m -> LeaseCodec.write(out.number('h'), m);
             case PermitDemand m -> writeDemand(out.number('w'), m);
             case PermitGrant m ->
-                    out.number('g').number(m.subscription()).number(m.term()).number(m.permits());
-            case Evict m ->
-                    out.number('E').number(m.subscription()).number(m.worker()).text(m.reason());
+                    out.number('g').number(m.groupId()).number(m.term()).number(m.permits());
+            case Evict m -> out.number('E').number(m.groupId()).number(m.worker()).text(m.reason());
         }
     }
 
@@ -223,7 +221,7 @@ final class MessageCodec {
     }
 
     private static void writeDemand(Encoder out, PermitDemand demand) {
-        out.number(demand.subscription()).number(demand.term()).list(demand.epochs(), out::number);
+        out.number(demand.groupId()).number(demand.term()).list(demand.epochs(), out::number);
         out.number(demand.received()).number(demand.unused());
         out.number(demand.held()).number(demand.wanted());
     }
@@ -240,7 +238,7 @@ final class MessageCodec {
     }
 
     private static void writeWorkers(Encoder out, Workers workers) {
-        out.number(workers.subscription());
+        out.number(workers.groupId());
         out.list(
                 workers.workers(),
                 each ->

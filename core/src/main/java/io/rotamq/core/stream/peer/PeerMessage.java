@@ -94,9 +94,9 @@ public sealed interface PeerMessage {
 
     record Refusal(long id, StreamException.Kind kind, String reason) implements PeerMessage {}
 
-    /** Concerns one durable subscription. */
-    sealed interface OfSubscription extends PeerMessage {
-        long subscription();
+    /** Concerns one durable group. */
+    sealed interface OfGroup extends PeerMessage {
+        long groupId();
     }
 
     /**
@@ -109,14 +109,14 @@ public sealed interface PeerMessage {
      * @param retired the node is stopping, and neither has nor accepts deliveries
      */
     record Workers(
-            long subscription,
+            long groupId,
             List<WorkerInfo> workers,
             List<Long> epochs,
             List<HeldKey> held,
             boolean backlog,
             boolean queued,
             boolean retired)
-            implements OfSubscription {}
+            implements OfGroup {}
 
     /** One connection; its rank is also its identifier on its node. */
     record WorkerInfo(
@@ -147,19 +147,15 @@ public sealed interface PeerMessage {
     record HeldKey(int partition, String key) {}
 
     /** The active worker of each partition, from the leader of partition 0. */
-    record Assignment(long subscription, List<String> clientIds) implements OfSubscription {}
+    record Assignment(long groupId, List<String> clientIds) implements OfGroup {}
 
     /**
      * Deliveries for one worker, with consecutive identifiers; void unless the generation is
      * current.
      */
     record Deliveries(
-            long subscription,
-            long worker,
-            long generation,
-            long firstId,
-            List<Dispatched> messages)
-            implements OfSubscription {}
+            long groupId, long worker, long generation, long firstId, List<Dispatched> messages)
+            implements OfGroup {}
 
     record Dispatched(int partition, Publish publish) {
         public int size() {
@@ -169,8 +165,8 @@ public sealed interface PeerMessage {
         }
     }
 
-    record Feedback(long subscription, List<Settlement> settlements, List<Allowance> allowances)
-            implements OfSubscription {}
+    record Feedback(long groupId, List<Settlement> settlements, List<Allowance> allowances)
+            implements OfGroup {}
 
     record Settlement(long worker, long id, JobResult result) {}
 
@@ -192,17 +188,17 @@ public sealed interface PeerMessage {
      * @param held its running jobs and the permits that it still has
      */
     record PermitDemand(
-            long subscription,
+            long groupId,
             long term,
             List<Long> epochs,
             long received,
             long unused,
             int held,
             int wanted)
-            implements OfSubscription {
+            implements OfGroup {
         /** The sender reports to another node from now on. */
-        public static PermitDemand withdrawal(long subscription) {
-            return new PermitDemand(subscription, 0, List.of(), 0, 0, 0, 0);
+        public static PermitDemand withdrawal(long groupId) {
+            return new PermitDemand(groupId, 0, List.of(), 0, 0, 0, 0);
         }
 
         public boolean isWithdrawal() {
@@ -211,12 +207,12 @@ public sealed interface PeerMessage {
     }
 
     /** Each permit lets one delivery begin. */
-    record PermitGrant(long subscription, long term, int permits) implements OfSubscription {}
+    record PermitGrant(long groupId, long term, int permits) implements OfGroup {}
 
-    record Evict(long subscription, long worker, String reason) implements OfSubscription {}
+    record Evict(long groupId, long worker, String reason) implements OfGroup {}
 
     /** The message of a delivery that has timed out has gone elsewhere. */
-    record Superseded(long subscription, long worker, long id) implements OfSubscription {}
+    record Superseded(long groupId, long worker, long id) implements OfGroup {}
 
     /** One delivery of a job, by a name that every leader of its partition knows. */
     record Attempt(int partition, long offset, int number) {}
@@ -225,11 +221,10 @@ public sealed interface PeerMessage {
      * The deliveries of earlier leaders that the sender's workers still have. It precedes the
      * {@link Workers} that accepts a new epoch.
      */
-    record RunningAttempts(long subscription, List<Attempt> attempts) implements OfSubscription {}
+    record RunningAttempts(long groupId, List<Attempt> attempts) implements OfGroup {}
 
     /** The results of such deliveries, for the current leaders. */
-    record AttemptResults(long subscription, List<AttemptResult> results)
-            implements OfSubscription {}
+    record AttemptResults(long groupId, List<AttemptResult> results) implements OfGroup {}
 
     /**
      * How a delivery of an earlier leader has ended.
@@ -244,9 +239,7 @@ public sealed interface PeerMessage {
      *
      * @param epochs by partition, that of the leader that the sender knows
      */
-    record LeaseReported(long subscription, List<Long> epochs, LeaseReport report)
-            implements OfSubscription {}
+    record LeaseReported(long groupId, List<Long> epochs, LeaseReport report) implements OfGroup {}
 
-    record LeaseConfirmed(long subscription, LeaseConfirmation confirmation)
-            implements OfSubscription {}
+    record LeaseConfirmed(long groupId, LeaseConfirmation confirmation) implements OfGroup {}
 }

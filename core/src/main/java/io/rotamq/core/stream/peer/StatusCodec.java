@@ -2,18 +2,18 @@ package io.rotamq.core.stream.peer;
 
 import io.rotamq.core.stream.idle.WorkerActivity;
 import io.rotamq.core.stream.model.GateFigure;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupStatus;
+import io.rotamq.core.stream.model.GroupStatus.BlockedKey;
+import io.rotamq.core.stream.model.GroupStatus.BlockedKeys;
+import io.rotamq.core.stream.model.GroupStatus.Failing;
+import io.rotamq.core.stream.model.GroupStatus.Progress;
 import io.rotamq.core.stream.model.JobStatus;
 import io.rotamq.core.stream.model.KeySample;
 import io.rotamq.core.stream.model.RecordRange;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.StreamStatus.PartitionStatus;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.core.stream.model.SubscriptionStatus.BlockedKey;
-import io.rotamq.core.stream.model.SubscriptionStatus.BlockedKeys;
-import io.rotamq.core.stream.model.SubscriptionStatus.Failing;
-import io.rotamq.core.stream.model.SubscriptionStatus.Progress;
 import java.math.BigInteger;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -32,51 +32,50 @@ public final class StatusCodec {
     public static void write(Encoder out, StreamStatus status) {
         writePartitions(out.number(status.appended()), status.partitions());
         out.list(
-                status.subscriptions(),
+                status.groups(),
                 each -> {
                     out.number(each.definition().id()).list(each.workers(), out::text);
                     out.list(each.partitions(), progress -> writeProgress(out, progress));
                     out.list(
-                            List.of(SubscriptionCounter.values()),
+                            List.of(GroupCounter.values()),
                             counter -> out.number(each.count(counter)));
                 });
         out.list(
-                status.subscriptions(),
+                status.groups(),
                 each -> writeJobs(out.number(each.definition().id()), each.jobs()));
         out.list(
                 status.gate().isEmpty() ? List.of() : List.of(GateFigure.values()),
                 figure -> out.number(status.gate().getOrDefault(figure, 0L)));
         out.list(
-                status.subscriptions(),
+                status.groups(),
                 each ->
                         out.list(
                                 each.partitions(),
                                 progress -> writeFailing(out, progress.failing())));
         out.number(status.keys().messages()).number(status.keys().withoutKey());
         out.list(
-                status.subscriptions(),
+                status.groups(),
                 each ->
                         out.number(each.definition().id())
                                 .list(
                                         each.jobs().activity(),
                                         worker -> writeActivity(out, worker)));
         out.list(
-                status.subscriptions(),
+                status.groups(),
                 each -> out.number(each.definition().id()).number(each.jobs().oldestWaiting()));
         out.list(status.partitions(), each -> out.number(each.purged()));
         out.list(
-                status.subscriptions(),
+                status.groups(),
                 each ->
                         out.number(each.definition().id())
                                 .list(each.jobs().away(), worker -> writeAway(out, worker)));
     }
 
-    /** Leaves out subscriptions that the definition does not have. */
+    /** Leaves out groups that the definition does not have. */
     public static StreamStatus read(Decoder in, StreamDefinition stream, String node) {
         long appended = in.number();
         List<PartitionStatus> partitions = readPartitions(in, node);
-        List<Optional<SubscriptionStatus>> subscriptions =
-                in.list(() -> readSubscription(in, stream));
+        List<Optional<GroupStatus>> groups = in.list(() -> readGroup(in, stream));
         Map<Long, JobStatus> jobs = new HashMap<>();
         in.list(() -> Map.entry(in.number(), readJobs(in)))
                 .forEach(each -> jobs.put(each.getKey(), each.getValue()));
@@ -87,9 +86,8 @@ public final class StatusCodec {
                 gate.put(figure, figures.next());
             }
         }
-        Iterator<Optional<SubscriptionStatus>> subscription = subscriptions.iterator();
-        subscriptions =
-                in.list(() -> withFailing(subscription.next(), in.list(() -> readFailing(in))));
+        Iterator<Optional<GroupStatus>> group = groups.iterator();
+        groups = in.list(() -> withFailing(group.next(), in.list(() -> readFailing(in))));
         KeySample keys = new KeySample(in.integer(), in.integer());
         amend(in, jobs, () -> in.list(() -> readActivity(in)), JobStatus::with);
         amend(in, jobs, in::number, JobStatus::withOldestWaiting);
@@ -102,7 +100,7 @@ public final class StatusCodec {
                 stream,
                 appended,
                 partitions,
-                subscriptions.stream()
+                groups.stream()
                         .flatMap(Optional::stream)
                         .map(
                                 each ->
@@ -115,7 +113,7 @@ public final class StatusCodec {
                 keys);
     }
 
-    /** Reads one more field of each subscription's jobs. */
+    /** Reads one more field of each group's jobs. */
     private static <T> void amend(
             Decoder in,
             Map<Long, JobStatus> jobs,
@@ -126,12 +124,12 @@ public final class StatusCodec {
         }
     }
 
-    private static Optional<SubscriptionStatus> withFailing(
-            Optional<SubscriptionStatus> subscription, List<Failing> byPartition) {
+    private static Optional<GroupStatus> withFailing(
+            Optional<GroupStatus> group, List<Failing> byPartition) {
         Iterator<Failing> failing = byPartition.iterator();
-        return subscription.map(
+        return group.map(
                 each ->
-                        new SubscriptionStatus(
+                        new GroupStatus(
                                 each.definition(),
                                 each.workers(),
                                 each.partitions().stream()
@@ -280,18 +278,16 @@ public final class StatusCodec {
                                 in.integer(), in.number(), in.number(), in.number(), leader));
     }
 
-    private static Optional<SubscriptionStatus> readSubscription(
-            Decoder in, StreamDefinition stream) {
+    private static Optional<GroupStatus> readGroup(Decoder in, StreamDefinition stream) {
         long id = in.number();
         List<String> workers = in.list(in::text);
         List<Progress> partitions = in.list(() -> readProgress(in));
         Iterator<Long> values = in.list(in::number).iterator();
-        Map<SubscriptionCounter, Long> counts = new EnumMap<>(SubscriptionCounter.class);
-        for (SubscriptionCounter counter : SubscriptionCounter.values()) {
+        Map<GroupCounter, Long> counts = new EnumMap<>(GroupCounter.class);
+        for (GroupCounter counter : GroupCounter.values()) {
             counts.put(counter, values.hasNext() ? values.next() : 0);
         }
-        return stream.subscription(id)
-                .map(each -> new SubscriptionStatus(each, workers, partitions, counts));
+        return stream.group(id).map(each -> new GroupStatus(each, workers, partitions, counts));
     }
 
     private static void writeProgress(Encoder out, Progress progress) {

@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.rotamq.core.strategy.RoutingKeys;
 import io.rotamq.core.stream.failure.RedrivenJob;
 import io.rotamq.core.stream.log.StreamIds;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupDefinition.FormerStream;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition.FormerStream;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.net.URLEncoder;
@@ -31,7 +31,7 @@ public final class ChangeProperties {
     private final List<FormerStream> formerStreams;
     private final Set<Object> told = Collections.newSetFromMap(new WeakHashMap<>());
 
-    public ChangeProperties(SubscriptionDefinition group, long streamId) {
+    public ChangeProperties(GroupDefinition group, long streamId) {
         this.share = group.share();
         this.streamId = streamId;
         this.formerStreams = group.streamsBefore(streamId);

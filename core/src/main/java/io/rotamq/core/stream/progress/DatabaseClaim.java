@@ -2,11 +2,11 @@ package io.rotamq.core.stream.progress;
 
 import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupDefinition.Database;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition.Database;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
@@ -74,13 +74,13 @@ public final class DatabaseClaim {
      * @throws StreamException if another database has some of the worker's keys
      */
     public Catalog applyTo(
-            Catalog catalog, SubscriptionFilter name, Predicate<SubscriptionDefinition> hasWorkers)
+            Catalog catalog, SubscriptionFilter name, Predicate<GroupDefinition> hasWorkers)
             throws StreamException {
         if (id.isEmpty() || id.length() > MAX_ID_LENGTH) {
             throw StreamException.invalid(
                     DATABASE + " must begin with an id of 1 to " + MAX_ID_LENGTH + " characters");
         }
-        SubscriptionDefinition group = find(catalog, name).orElse(null);
+        GroupDefinition group = find(catalog, name).orElse(null);
         if (group == null) {
             return catalog;
         }
@@ -93,17 +93,16 @@ public final class DatabaseClaim {
     }
 
     /** The group that has this name, or will have it after a change. */
-    public Optional<SubscriptionDefinition> find(Catalog catalog, SubscriptionFilter name) {
+    public Optional<GroupDefinition> find(Catalog catalog, SubscriptionFilter name) {
         return catalog.serving(name)
-                .flatMap(stream -> stream.subscription(name))
+                .flatMap(stream -> stream.group(name))
                 .or(() -> catalog.reserving(name));
     }
 
-    private List<Database> databases(
-            SubscriptionDefinition group, Predicate<SubscriptionDefinition> hasWorkers)
+    private List<Database> databases(GroupDefinition group, Predicate<GroupDefinition> hasWorkers)
             throws StreamException {
         // Only key_shared heeds key filters.
-        List<String> wanted = group.type() == SubscriptionType.KEY_SHARED ? keys : List.of();
+        List<String> wanted = group.type() == GroupType.KEY_SHARED ? keys : List.of();
         KeyFilter filter = KeyFilter.of(wanted);
         List<Database> all = new ArrayList<>();
         for (Database each : group.databases()) {

@@ -13,14 +13,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the property {@code rotamq-progress} for the jobs of one subscription and partition. It
- * costs nothing until a worker asks for it. Owned by the stream's shard.
+ * Writes the property {@code rotamq-progress} for the jobs of one group and partition. It costs
+ * nothing until a worker asks for it. Owned by the stream's shard.
  */
 public final class PartitionProgress {
     /** The user property of the request and of the jobs. */
     public static final String PROPERTY = "rotamq-progress";
 
-    /** Of a subscription, spread over its partitions: 1 MiB of heap. */
+    /** Of a group, spread over its partitions: 1 MiB of heap. */
     private static final int MAX_SLOTS = 1 << 17;
 
     /** How many of the partition's other ids a job names. */
@@ -54,10 +54,10 @@ public final class PartitionProgress {
     private long idsOf = -1;
     private long idsUpTo = -1;
 
-    /** The subscription, and the stream's own id and number of partitions. */
-    public record Group(long subscription, long streamId, int partitions) {}
+    /** The group, and the stream's own id and number of partitions. */
+    public record Group(long groupId, long streamId, int partitions) {}
 
-    /** The subscription's cursor. */
+    /** The group's cursor. */
     public interface Position {
         /** The lowest unfinished offset. */
         long position();
@@ -87,20 +87,20 @@ public final class PartitionProgress {
         return null;
     }
 
-    /** The change that deletes the row of a subscription. */
-    public static Log.RowChange deletion(long subscription) {
-        return new Log.RowChange.Delete(key(subscription));
+    /** The change that deletes the row of a group. */
+    public static Log.RowChange deletion(long groupId) {
+        return new Log.RowChange.Delete(key(groupId));
     }
 
-    private static byte[] key(long subscription) {
-        return RowTable.DONE_JOBS.key(Long.BYTES).putLong(subscription).array();
+    private static byte[] key(long groupId) {
+        return RowTable.DONE_JOBS.key(Long.BYTES).putLong(groupId).array();
     }
 
     public void load(Callback<Boolean> then) {
         partition
                 .log()
                 .getRows(
-                        List.of(key(group.subscription)),
+                        List.of(key(group.groupId)),
                         then.after(
                                 rows -> {
                                     rows.forEach(row -> done = DoneJobs.decode(row.value()));
@@ -221,7 +221,7 @@ public final class PartitionProgress {
             return List.of();
         }
         unsaved = false;
-        return List.of(new Log.Row(key(group.subscription), done.encode()));
+        return List.of(new Log.Row(key(group.groupId), done.encode()));
     }
 
     /** The rows from {@link #takeUnsaved} were not committed. */

@@ -58,7 +58,7 @@ final class KeyScan {
     private void scan(long offset) {
         long from = partition.purged().skip(offset);
         List<PartitionJobs> open = purges.jobs(partition);
-        if (partition.isClosed() || open.size() < purges.subscriptions().size()) {
+        if (partition.isClosed() || open.size() < purges.groups().size()) {
             then.failed(
                     StreamException.unavailable(
                             "the groups are not running in partition %d now; try again"
@@ -80,7 +80,7 @@ final class KeyScan {
         }
     }
 
-    /** Goes only as far as every subscription's page does. */
+    /** Goes only as far as every group's page does. */
     private void readParked(List<List<StreamRecord>> pages, long start) {
         long next = start;
         TreeMap<Long, StreamRecord> found = new TreeMap<>();

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 /**
  * The committed result of a {@link PurgeRequest}.
  *
- * @param jobs the unfinished jobs among the records, over all subscriptions
+ * @param jobs the unfinished jobs among the records, over all groups
  * @param next where the next step begins; at or after {@code end} if none is needed
  * @param jobsByGroup by {@code $share/name/filter}
  */

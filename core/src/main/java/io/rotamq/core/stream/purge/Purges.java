@@ -1,7 +1,7 @@
 package io.rotamq.core.stream.purge;
 
 import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.stream.dispatch.DurableSubscription;
+import io.rotamq.core.stream.dispatch.DurableGroup;
 import io.rotamq.core.stream.dispatch.PartitionJobs;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
@@ -13,9 +13,9 @@ import java.util.Objects;
 /**
  * Purges records from this node's partitions of one stream. Owned by the stream's shard.
  *
- * @param subscriptions a view of those that are running
+ * @param groups a view of those that are running
  */
-public record Purges(EventLoop loop, Collection<DurableSubscription> subscriptions) {
+public record Purges(EventLoop loop, Collection<DurableGroup> groups) {
 
     /** No seek may run meanwhile, since it would move jobs between the log and their rows. */
     public void purgeKey(Partition partition, PurgeRequest request, Callback<PurgeReply> then) {
@@ -24,7 +24,7 @@ public record Purges(EventLoop loop, Collection<DurableSubscription> subscriptio
 
     /**
      * Marks records, in the order of their offsets, and drops their unfinished jobs. The caller
-     * saves the marks. A subscription that is opening finds them by itself.
+     * saves the marks. A group that is opening finds them by itself.
      */
     public void purge(Partition partition, List<StreamRecord> records) {
         if (!records.isEmpty()) {
@@ -33,11 +33,8 @@ public record Purges(EventLoop loop, Collection<DurableSubscription> subscriptio
         }
     }
 
-    /** Of the subscriptions that have opened the partition. */
+    /** Of the groups that have opened the partition. */
     List<PartitionJobs> jobs(Partition partition) {
-        return subscriptions.stream()
-                .map(each -> each.jobs(partition))
-                .filter(Objects::nonNull)
-                .toList();
+        return groups.stream().map(each -> each.jobs(partition)).filter(Objects::nonNull).toList();
     }
 }

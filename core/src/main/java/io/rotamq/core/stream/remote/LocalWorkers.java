@@ -7,8 +7,8 @@ import io.rotamq.core.stream.binding.BoundWorker;
 import io.rotamq.core.stream.binding.GroupBinding;
 import io.rotamq.core.stream.dispatch.WorkerConnection;
 import io.rotamq.core.stream.lease.LeaseReport;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.peer.CoalescedTask;
 import io.rotamq.core.stream.peer.PeerMessage.Allowance;
 import io.rotamq.core.stream.peer.PeerMessage.Attempt;
@@ -34,10 +34,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The workers' side of a subscription: announces this node's workers, gives them the deliveries of
- * current leaders, and reports the outcomes. A delivery that outlasts its leader is announced as
- * held, so that the next leader waits for it, and its result goes to that leader. Owned by the
- * stream's shard.
+ * The workers' side of a group: announces this node's workers, gives them the deliveries of current
+ * leaders, and reports the outcomes. A delivery that outlasts its leader is announced as held, so
+ * that the next leader waits for it, and its result goes to that leader. Owned by the stream's
+ * shard.
  */
 final class LocalWorkers implements WorkerQueue.Listener {
     private final StreamPeers peers;
@@ -54,7 +54,7 @@ final class LocalWorkers implements WorkerQueue.Listener {
     /** The results of untracked deliveries, until their partition has a leader. */
     private final List<AttemptResult> unreported = new ArrayList<>();
 
-    private SubscriptionDefinition definition;
+    private GroupDefinition definition;
     private List<WorkerConnection> connected = List.of();
     private boolean changed = true;
     private boolean heldChanged;
@@ -64,7 +64,7 @@ final class LocalWorkers implements WorkerQueue.Listener {
     private boolean stopped;
 
     LocalWorkers(
-            SubscriptionDefinition definition,
+            GroupDefinition definition,
             StreamPeers peers,
             GroupBinding group,
             EventLoop loop,
@@ -91,7 +91,7 @@ final class LocalWorkers implements WorkerQueue.Listener {
         flush();
     }
 
-    void update(SubscriptionDefinition next) {
+    void update(GroupDefinition next) {
         definition = next;
         group.configure(JobRules.of(peers.stream(), peers.partitions(), next));
         peersChanged();
@@ -102,7 +102,7 @@ final class LocalWorkers implements WorkerQueue.Listener {
         queues.values().forEach(WorkerQueue::recall);
         held.clear();
         supersede(WorkerQueue.Item::isUntracked);
-        if (definition.type() != SubscriptionType.SHARED) {
+        if (definition.type() != GroupType.SHARED) {
             inFlight.stream().filter(WorkerQueue.Item::isUntracked).forEach(held::add);
         }
         changed = true;

@@ -6,8 +6,8 @@ import io.rotamq.core.stream.dispatch.WorkerConnection;
 import io.rotamq.core.stream.dispatch.WorkerPool;
 import io.rotamq.core.stream.idle.WorkerActivity;
 import io.rotamq.core.stream.lease.LeaseLeader;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.pace.Pace;
 import io.rotamq.core.stream.peer.PeerMessage.Allowance;
 import io.rotamq.core.stream.peer.PeerMessage.Assignment;
@@ -36,9 +36,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of a subscription: the workers of all nodes. A partition is dispatched only
- * while every reachable node accepts this node's epoch for it, and so no earlier leader's. Owned by
- * the stream's shard.
+ * The leader's side of a group: the workers of all nodes. A partition is dispatched only while
+ * every reachable node accepts this node's epoch for it, and so no earlier leader's. Owned by the
+ * stream's shard.
  */
 final class RemoteGroup implements WorkerPool {
     private final StreamPeers peers;
@@ -48,7 +48,7 @@ final class RemoteGroup implements WorkerPool {
     private final Map<StreamPeer, NodeView> nodes = new LinkedHashMap<>();
     private final Map<StreamPeer, Set<Attempt>> running = new HashMap<>();
     private final long[] acceptedEpochs;
-    private SubscriptionDefinition definition;
+    private GroupDefinition definition;
     private Runnable wake = () -> {};
     private Consumer<AttemptResult> results = _ -> {};
     private LeaseLeader leases = (_, _, _) -> {};
@@ -65,7 +65,7 @@ final class RemoteGroup implements WorkerPool {
     private record NodeView(Workers announced, Map<Long, RemoteWorker> proxies) {}
 
     RemoteGroup(
-            SubscriptionDefinition definition,
+            GroupDefinition definition,
             StreamPeers peers,
             WorkerPool local,
             EventLoop loop,
@@ -152,7 +152,7 @@ final class RemoteGroup implements WorkerPool {
     /** The leader of partition 0 decides for all, since an even spread depends on history. */
     @Override
     public void assigned(List<String> clientIds) {
-        if (definition.type() == SubscriptionType.FAILOVER
+        if (definition.type() == GroupType.FAILOVER
                 && mayDispatch(0)
                 && !(assignmentSent && clientIds.equals(assignment))) {
             assignment = clientIds;
@@ -178,7 +178,7 @@ final class RemoteGroup implements WorkerPool {
         return queued;
     }
 
-    void update(SubscriptionDefinition next) {
+    void update(GroupDefinition next) {
         definition = next;
         refresh();
     }

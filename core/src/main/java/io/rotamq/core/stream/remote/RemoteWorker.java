@@ -32,7 +32,7 @@ final class RemoteWorker implements WorkerConnection {
 
     private final StreamPeers peers;
     private final StreamPeer peer;
-    private final long subscription;
+    private final long groupId;
     private final WorkerInfo info;
     private final CoalescedTask flush;
 
@@ -53,14 +53,10 @@ final class RemoteWorker implements WorkerConnection {
     private int limit;
 
     RemoteWorker(
-            StreamPeers peers,
-            StreamPeer peer,
-            long subscription,
-            WorkerInfo info,
-            EventLoop loop) {
+            StreamPeers peers, StreamPeer peer, long groupId, WorkerInfo info, EventLoop loop) {
         this.peers = peers;
         this.peer = peer;
-        this.subscription = subscription;
+        this.groupId = groupId;
         this.info = info;
         this.flush = new CoalescedTask(loop, this::sendBatch);
     }
@@ -134,8 +130,7 @@ final class RemoteWorker implements WorkerConnection {
         if (!batch.isEmpty()) {
             peers.send(
                     peer,
-                    new Deliveries(
-                            subscription, rank(), generation, lastId + 1 - batch.size(), batch));
+                    new Deliveries(groupId, rank(), generation, lastId + 1 - batch.size(), batch));
             dropBatch();
         }
     }
@@ -150,7 +145,7 @@ final class RemoteWorker implements WorkerConnection {
         overdue.forEach(
                 (id, each) -> {
                     if (each.equals(delivery)) {
-                        peers.send(peer, new Superseded(subscription, rank(), id));
+                        peers.send(peer, new Superseded(groupId, rank(), id));
                     }
                 });
     }

@@ -13,12 +13,12 @@ import java.util.function.LongUnaryOperator;
  * The unfinished jobs that seeks have passed in one partition, so that they are not reported as
  * done. Each run of offsets is a row under its last offset, which only an inquiry reads.
  */
-public record DroppedJobs(OwnedLog log, long subscription) {
+public record DroppedJobs(OwnedLog log, long groupId) {
     private static final int PAGE_ROWS = 8_192;
 
-    /** Deletes all rows of a subscription. */
-    public static Log.RowChange deletion(long subscription) {
-        return new Log.RowChange.DeleteRange(rowsFrom(subscription, 0));
+    /** Deletes all rows of a group. */
+    public static Log.RowChange deletion(long groupId) {
+        return new Log.RowChange.DeleteRange(rowsFrom(groupId, 0));
     }
 
     public void contains(long offset, Callback<Boolean> then) {
@@ -63,7 +63,7 @@ public record DroppedJobs(OwnedLog log, long subscription) {
                                 return;
                             }
                             List<Log.RowChange> rows = new ArrayList<>();
-                            rows.add(new Log.RowChange.DeleteRange(rowsFrom(subscription, offset)));
+                            rows.add(new Log.RowChange.DeleteRange(rowsFrom(groupId, offset)));
                             if (first < offset) {
                                 rows.add(row(first, offset - 1));
                             }
@@ -74,7 +74,7 @@ public record DroppedJobs(OwnedLog log, long subscription) {
     /** Where the first run begins that ends at or after an offset; the maximum if none does. */
     private void firstOfRun(long offset, Callback<Long> then) {
         log.scanRows(
-                rowsFrom(subscription, offset),
+                rowsFrom(groupId, offset),
                 1,
                 1,
                 then.after(
@@ -88,18 +88,14 @@ public record DroppedJobs(OwnedLog log, long subscription) {
 
     private Log.Row row(long first, long last) {
         return new Log.Row(
-                key(subscription, last), ByteBuffer.allocate(Long.BYTES).putLong(first).array());
+                key(groupId, last), ByteBuffer.allocate(Long.BYTES).putLong(first).array());
     }
 
-    private static Log.RowRange rowsFrom(long subscription, long offset) {
-        return new Log.RowRange(key(subscription, offset), key(subscription, Long.MAX_VALUE));
+    private static Log.RowRange rowsFrom(long groupId, long offset) {
+        return new Log.RowRange(key(groupId, offset), key(groupId, Long.MAX_VALUE));
     }
 
-    private static byte[] key(long subscription, long last) {
-        return RowTable.DROPPED_JOBS
-                .key(2 * Long.BYTES)
-                .putLong(subscription)
-                .putLong(last)
-                .array();
+    private static byte[] key(long groupId, long last) {
+        return RowTable.DROPPED_JOBS.key(2 * Long.BYTES).putLong(groupId).putLong(last).array();
     }
 }

@@ -7,8 +7,8 @@ import io.rotamq.core.stream.model.StreamRecord;
 import java.nio.ByteBuffer;
 
 /**
- * The records that a subscription's latest seek or replay has made unread. A redriven job is among
- * them once for each redrive, and runs only in its first place.
+ * The records that a group's latest seek or replay has made unread. A redriven job is among them
+ * once for each redrive, and runs only in its first place.
  *
  * @param to the partition's end at that time, so that a later redrive runs
  */

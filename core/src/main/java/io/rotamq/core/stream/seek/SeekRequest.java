@@ -5,7 +5,7 @@ import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
 
 /**
- * Moves a subscription, or only counts what that would do.
+ * Moves a group, or only counts what that would do.
  *
  * @param replay it only goes back, and the unfinished jobs keep their attempts and delays
  */

@@ -28,7 +28,7 @@ public final class SessionTrace {
     private final @Nullable String group;
 
     /**
-     * @param group null for a plain or a durable subscription
+     * @param group null for a plain or a durable group
      */
     public SessionTrace(
             Tracer tracer,

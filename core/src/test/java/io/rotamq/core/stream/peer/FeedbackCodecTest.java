@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class FeedbackCodecTest {
-    /** Subscription 7; delivery 9 of worker 8 was lost; that worker may have 32. */
+    /** Group 7; delivery 9 of worker 8 was lost; that worker may have 32. */
     private static final byte[] RELEASED = {7, 1, 8, 9, 2, 1, 8, 0, 9, 32, 0};
 
     @Test

@@ -2,8 +2,8 @@ package io.rotamq.server.stream.conversion;
 
 import io.rotamq.config.lint.Problem;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.List;
 import java.util.Objects;
@@ -50,8 +50,8 @@ public final class DuplicateShareNames {
 
     private static List<SubscriptionFilter> others(
             SubscriptionFilter group, StreamDefinition stream) {
-        return stream.subscriptions().stream()
-                .map(SubscriptionDefinition::group)
+        return stream.groups().stream()
+                .map(GroupDefinition::group)
                 .filter(
                         each ->
                                 Objects.equals(each.shareName(), group.shareName())

@@ -3,22 +3,22 @@ package io.rotamq.server.stream.conversion;
 import io.rotamq.config.settings.StreamOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.RoutingKey;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Which type of durable subscription, and which stream, keep the order of a plain strategy. */
+/** Which type of durable group, and which stream, keep the order of a plain strategy. */
 final class Equivalence {
     private Equivalence() {}
 
-    static SubscriptionType typeOf(GroupSettings.StrategyName strategy) {
+    static GroupType typeOf(GroupSettings.StrategyName strategy) {
         return switch (strategy) {
             case ROUND_ROBIN_PER_GROUP, ROUND_ROBIN, RANDOM, LOCAL, LEAST_INFLIGHT ->
-                    SubscriptionType.SHARED;
-            case STICKY, HASH_CLIENTID, HASH_TOPIC, KEY_SHARED -> SubscriptionType.KEY_SHARED;
-            case FAILOVER -> SubscriptionType.FAILOVER;
-            case EXCLUSIVE -> SubscriptionType.EXCLUSIVE;
+                    GroupType.SHARED;
+            case STICKY, HASH_CLIENTID, HASH_TOPIC, KEY_SHARED -> GroupType.KEY_SHARED;
+            case FAILOVER -> GroupType.FAILOVER;
+            case EXCLUSIVE -> GroupType.EXCLUSIVE;
         };
     }
 
@@ -42,8 +42,8 @@ final class Equivalence {
                             stream.name(),
                             StreamOptions.describe(stream.key()));
         }
-        SubscriptionType type = typeOf(choice.strategy());
-        return (type == SubscriptionType.FAILOVER || type == SubscriptionType.EXCLUSIVE)
+        GroupType type = typeOf(choice.strategy());
+        return (type == GroupType.FAILOVER || type == GroupType.EXCLUSIVE)
                         && stream.partitions() > 1
                 ? "the group keeps the order of all messages, but stream %s only that within each of its %d partitions"
                         .formatted(stream.name(), stream.partitions())

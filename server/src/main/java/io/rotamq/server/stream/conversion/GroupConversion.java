@@ -12,11 +12,11 @@ import io.rotamq.core.route.Routes;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.GateOptions;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
@@ -35,7 +35,7 @@ public final class GroupConversion {
     private final SubscriptionFilter group;
     private final GroupSettings settings;
     private final Map<String, @Nullable Object> streamOptions = new LinkedHashMap<>();
-    private final Map<String, @Nullable Object> subscriptionOptions = new LinkedHashMap<>();
+    private final Map<String, @Nullable Object> groupOptions = new LinkedHashMap<>();
     private @Nullable String streamName;
     private boolean dryRun;
 
@@ -49,7 +49,7 @@ public final class GroupConversion {
      */
     public record Outcome(
             StreamDefinition stream,
-            SubscriptionDefinition subscription,
+            GroupDefinition definition,
             boolean streamCreated,
             boolean dryRun,
             List<String> warnings) {}
@@ -86,7 +86,7 @@ public final class GroupConversion {
         } else if (StreamOption.isOfNewStream(key)) {
             streamOptions.put(key, value);
         } else {
-            subscriptionOptions.put(key, value);
+            groupOptions.put(key, value);
         }
     }
 
@@ -113,14 +113,14 @@ public final class GroupConversion {
         return dryRun;
     }
 
-    /** The stream with the group as its subscription. */
+    /** The stream with the group as its group. */
     public Outcome plan(Catalog catalog) throws StreamException {
         Optional<StreamDefinition> serving = catalog.serving(group);
         if (serving.isPresent()) {
             return repeat(serving.get());
         }
         Optional<StreamDefinition> covering = existingStream(catalog);
-        Optional<SubscriptionDefinition> moving = covering.flatMap(StreamDefinition::importing);
+        Optional<GroupDefinition> moving = covering.flatMap(StreamDefinition::importing);
         if (moving.isPresent()) {
             throw StreamException.conflict(
                     "the backlog of %s is still moving into this stream; try again after that"
@@ -139,28 +139,26 @@ public final class GroupConversion {
         options.put("type", defaultType(covering).label());
         // What an existing stream holds, the group has had live.
         options.put("start", covering.isPresent() ? "latest" : "earliest");
-        SubscriptionDefinition subscription =
-                StreamOptions.subscription(
-                                options, SubscriptionPatch.normalize(subscriptionOptions, stream))
+        GroupDefinition group =
+                StreamOptions.group(options, GroupPatch.normalize(groupOptions, stream))
                         .withPaused(settings.get(GroupOption.PAUSED));
         String disorder = Equivalence.lostOrder(settings.choice(), stream);
         // A new stream differs from the group only where the request says so.
         if (disorder != null && covering.isPresent() && type() == null) {
             throw StreamException.conflict(disorder + "; give a type to accept that");
         }
-        List<String> warnings = warnings(stream, subscription, disorder);
-        return new Outcome(
-                stream.with(subscription), subscription, covering.isEmpty(), dryRun, warnings);
+        List<String> warnings = warnings(stream, group, disorder);
+        return new Outcome(stream.with(group), group, covering.isEmpty(), dryRun, warnings);
     }
 
     /** A stream that is chosen only to save space leaves the group as it would be on its own. */
-    private SubscriptionType defaultType(Optional<StreamDefinition> existing) {
-        SubscriptionType equivalent = Equivalence.typeOf(settings.choice().strategy());
-        if (equivalent != SubscriptionType.SHARED) {
+    private GroupType defaultType(Optional<StreamDefinition> existing) {
+        GroupType equivalent = Equivalence.typeOf(settings.choice().strategy());
+        if (equivalent != GroupType.SHARED) {
             return equivalent;
         }
         if (streamOptions.containsKey(KEY)) {
-            return SubscriptionType.KEY_SHARED;
+            return GroupType.KEY_SHARED;
         }
         return existing.filter(_ -> streamName != null)
                 .map(StreamDefinition::defaultType)
@@ -221,7 +219,7 @@ public final class GroupConversion {
 
     /** Whether the stream would capture the group's own dead letters. */
     private boolean wouldLoop(StreamDefinition stream) {
-        Object stated = subscriptionOptions.get(GroupOption.DEAD_LETTER_TOPIC.key());
+        Object stated = groupOptions.get(GroupOption.DEAD_LETTER_TOPIC.key());
         TopicName topic =
                 stated == null
                         ? settings.retry().deadLetterTopic()
@@ -242,8 +240,7 @@ public final class GroupConversion {
 
     /** Its operator has declared it with a key, for the pools that would come. */
     private static boolean isKeyedByOperator(StreamDefinition stream) {
-        boolean ofPool =
-                stream.retention().untilAcknowledged() && !stream.subscriptions().isEmpty();
+        boolean ofPool = stream.retention().untilAcknowledged() && !stream.groups().isEmpty();
         return !ofPool && !stream.key().equals(RoutingKey.BY_CLIENT_ID);
     }
 
@@ -254,22 +251,21 @@ public final class GroupConversion {
 
     private boolean isKeyShared() {
         return Tokens.fold(String.valueOf(type()).strip())
-                .equals(Tokens.fold(SubscriptionType.KEY_SHARED.label()));
+                .equals(Tokens.fold(GroupType.KEY_SHARED.label()));
     }
 
     /** As the request states it. */
     private @Nullable Object type() {
-        return subscriptionOptions.getOrDefault("type", subscriptionOptions.get("strategy"));
+        return groupOptions.getOrDefault("type", groupOptions.get("strategy"));
     }
 
     /** A request that asks for what is in force changes nothing. */
     private Outcome repeat(StreamDefinition stream) throws StreamException {
-        SubscriptionDefinition existing = stream.subscription(group).orElseThrow();
+        GroupDefinition existing = stream.group(group).orElseThrow();
         Map<String, Object> inForce = StreamOptions.describe(existing);
-        SubscriptionDefinition asked =
-                StreamOptions.subscription(
-                        inForce, SubscriptionPatch.normalize(subscriptionOptions, stream));
-        if (existing.backlog() == SubscriptionDefinition.Backlog.NONE
+        GroupDefinition asked =
+                StreamOptions.group(inForce, GroupPatch.normalize(groupOptions, stream));
+        if (existing.backlog() == GroupDefinition.Backlog.NONE
                 || !StreamOptions.describe(asked).equals(inForce)) {
             throw StreamException.conflict(
                     group
@@ -319,15 +315,13 @@ public final class GroupConversion {
     }
 
     private List<String> warnings(
-            StreamDefinition stream,
-            SubscriptionDefinition subscription,
-            @Nullable String disorder) {
+            StreamDefinition stream, GroupDefinition group, @Nullable String disorder) {
         List<String> warnings = new ArrayList<>();
         GroupSettings.StrategyName strategy = settings.choice().strategy();
         if (disorder != null) {
             warnings.add(disorder);
         }
-        if (subscription.type() == SubscriptionType.KEY_SHARED
+        if (group.type() == GroupType.KEY_SHARED
                 && strategy != GroupSettings.StrategyName.KEY_SHARED) {
             warnings.add("key_shared sends one message per key at a time");
         }

@@ -65,7 +65,7 @@ public record ConfiguredStreams(Catalog catalog, List<Problem> problems) {
                 stored.key(),
                 stream.retention(),
                 stream.clientSubscriptions(),
-                stream.subscriptions(),
+                stream.groups(),
                 stream.gate(),
                 new SlotMap(Math.min(stream.slots().wanted(), stored.partitions()), List.of()));
     }

@@ -185,13 +185,13 @@ final class StandaloneImport {
         return term.store().state() instanceof Store.State.Failed;
     }
 
-    /** Any subscription may have redriven dead letters from the stream. */
+    /** Any group may have redriven dead letters from the stream. */
     private static List<String> cursors(Catalog catalog, StreamDefinition stream) {
         List<String> names =
                 new ArrayList<>(List.of(DeadLetterIndex.CURSOR, DeadLetterIndex.DISCARDED_CURSOR));
-        stream.subscriptions().forEach(each -> names.add(each.cursorName()));
+        stream.groups().forEach(each -> names.add(each.cursorName()));
         catalog.streams().stream()
-                .flatMap(each -> each.subscriptions().stream())
+                .flatMap(each -> each.groups().stream())
                 .map(Redrive::cursorName)
                 .forEach(names::add);
         return names;

@@ -10,9 +10,9 @@ import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.core.stream.cluster.ClusterStreams;
 import io.rotamq.core.stream.model.Catalog;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.server.stream.conversion.DuplicateShareNames;
 import java.io.IOException;
 import java.time.Duration;
@@ -123,11 +123,9 @@ public final class StreamLifecycle {
     private void warnOfNamesakes(StreamSettings settings) {
         for (StreamDefinition declared : settings.declared()) {
             StreamDefinition stored = streams.catalog().find(declared.name()).orElse(declared);
-            for (SubscriptionDefinition each : declared.subscriptions()) {
+            for (GroupDefinition each : declared.groups()) {
                 DuplicateShareNames.leftBehind(
-                                each.group(),
-                                stored,
-                                other -> declared.subscription(other).isPresent())
+                                each.group(), stored, other -> declared.group(other).isPresent())
                         .forEach(problem -> LOG.warn("{}", problem.line()));
             }
         }

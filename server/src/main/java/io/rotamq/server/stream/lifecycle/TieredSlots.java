@@ -74,7 +74,7 @@ public final class TieredSlots implements Slots {
         }
     }
 
-    /** Offloaded records would look trimmed, and subscriptions would skip them. */
+    /** Offloaded records would look trimmed, and groups would skip them. */
     private Logs withoutTier(Leadership leadership) {
         Set<String> offloaded =
                 ColdUsage.byLog(visitor -> leadership.store().forEach(Store.Kind.META, visitor))

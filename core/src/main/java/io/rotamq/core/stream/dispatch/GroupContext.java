@@ -12,12 +12,12 @@ import io.rotamq.core.stream.idle.ActivitySampler;
 import io.rotamq.core.stream.keys.TurnBudget;
 import io.rotamq.core.stream.memory.GroupMemory;
 import io.rotamq.core.stream.memory.ReadAhead;
+import io.rotamq.core.stream.model.GroupCounter;
 import io.rotamq.core.stream.model.GroupCounts;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
 import io.rotamq.core.stream.pace.LocalPace;
 import io.rotamq.core.stream.pace.Pace;
 import io.rotamq.core.stream.parking.ParkingPolicy;
@@ -31,12 +31,9 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/**
- * What the partitions of one subscription share: its definition, workers, counters and memory
- * bound.
- */
+/** What the partitions of one group share: its definition, workers, counters and memory bound. */
 @SuppressWarnings("EnumOrdinal") // indexes an array that is never stored
-final class SubscriptionContext implements FailingJobs.Host {
+final class GroupContext implements FailingJobs.Host {
     private static final EventType STORAGE_FAILED = EventType.warning("stream_storage_failed");
 
     final EventLoop loop;
@@ -73,12 +70,12 @@ final class SubscriptionContext implements FailingJobs.Host {
     private final int partitions;
     private final GroupCounts groupCounts;
     private final long[] counts;
-    private final long[] retracted = new long[SubscriptionCounter.values().length];
-    private SubscriptionDefinition definition;
+    private final long[] retracted = new long[GroupCounter.values().length];
+    private GroupDefinition definition;
 
-    SubscriptionContext(
+    GroupContext(
             StreamDefinition stream,
-            SubscriptionDefinition definition,
+            GroupDefinition definition,
             WorkerPool group,
             EventLoop loop,
             ParkingPolicy parking,
@@ -111,7 +108,7 @@ final class SubscriptionContext implements FailingJobs.Host {
     }
 
     @Override
-    public long subscription() {
+    public long groupId() {
         return definition.id();
     }
 
@@ -125,11 +122,11 @@ final class SubscriptionContext implements FailingJobs.Host {
         return loop;
     }
 
-    SubscriptionDefinition definition() {
+    GroupDefinition definition() {
         return definition;
     }
 
-    void define(SubscriptionDefinition next) {
+    void define(GroupDefinition next) {
         definition = next;
     }
 
@@ -174,7 +171,7 @@ final class SubscriptionContext implements FailingJobs.Host {
         wallNow = loop.clock().wallMillis();
     }
 
-    void count(SubscriptionCounter counter) {
+    void count(GroupCounter counter) {
         if (retracted[counter.ordinal()] > 0) {
             retracted[counter.ordinal()]--;
         } else {
@@ -184,23 +181,23 @@ final class SubscriptionContext implements FailingJobs.Host {
 
     /** A worker has reported a job as done. */
     void succeeded() {
-        count(SubscriptionCounter.ACKNOWLEDGED);
+        count(GroupCounter.ACKNOWLEDGED);
         lastSuccess = wallNow;
     }
 
     /** Cancels a count by omitting the next one, since a counter must not fall. */
-    void retract(SubscriptionCounter counter) {
+    void retract(GroupCounter counter) {
         retracted[counter.ordinal()]++;
     }
 
-    /** Counts and logs messages that this subscription will never deliver. */
-    void drop(SubscriptionCounter counter, DropReason reason, long messages) {
+    /** Counts and logs messages that this group will never deliver. */
+    void drop(GroupCounter counter, DropReason reason, long messages) {
         counts[counter.ordinal()] += messages;
         loop.meter().drop(reason, messages, this, null);
     }
 
     /** The same for one record, which {@code traced} describes. */
-    void drop(SubscriptionCounter counter, DropReason reason, Consumer<EventBuilder> traced) {
+    void drop(GroupCounter counter, DropReason reason, Consumer<EventBuilder> traced) {
         counts[counter.ordinal()]++;
         loop.meter().dropRecord(reason, this, traced);
     }
@@ -214,7 +211,7 @@ final class SubscriptionContext implements FailingJobs.Host {
         loop.schedule(loop.now() + millis, task);
     }
 
-    Map<SubscriptionCounter, Long> counts() {
+    Map<GroupCounter, Long> counts() {
         return groupCounts.sums();
     }
 

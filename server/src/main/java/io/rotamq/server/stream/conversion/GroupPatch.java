@@ -5,25 +5,25 @@ import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.stream.Streams;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.formats.text.Tokens;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A partial update of a durable subscription, which may use the words of a plain group. */
-public final class SubscriptionPatch {
-    private SubscriptionPatch() {}
+/** A partial update of a durable group, which may use the words of a plain group. */
+public final class GroupPatch {
+    private GroupPatch() {}
 
-    /** The subscription with the options that the request names. All others are unchanged. */
-    public static SubscriptionDefinition apply(
-            SubscriptionDefinition old, StreamDefinition stream, Map<?, ?> request)
+    /** The group with the options that the request names. All others are unchanged. */
+    public static GroupDefinition apply(
+            GroupDefinition old, StreamDefinition stream, Map<?, ?> request)
             throws StreamException {
-        SubscriptionDefinition next =
-                StreamOptions.subscription(StreamOptions.describe(old), normalize(request, stream));
+        GroupDefinition next =
+                StreamOptions.group(StreamOptions.describe(old), normalize(request, stream));
         if (!next.group().equals(old.group()) || !next.start().equals(old.start())) {
             throw StreamException.invalid(
                     "share, filter and start cannot be changed here; rotamq groups set NAME"
@@ -36,11 +36,11 @@ public final class SubscriptionPatch {
      * The same for a change that will be stored. A type without an affinity keeps it unused, but
      * cannot be given one.
      */
-    public static SubscriptionDefinition toStore(
-            Streams streams, SubscriptionDefinition old, StreamDefinition stream, Map<?, ?> request)
+    public static GroupDefinition toStore(
+            Streams streams, GroupDefinition old, StreamDefinition stream, Map<?, ?> request)
             throws StreamException {
-        SubscriptionDefinition next = apply(old, stream, request);
-        if (old.change() != null && old.changed().type() == SubscriptionType.KEY_SHARED) {
+        GroupDefinition next = apply(old, stream, request);
+        if (old.change() != null && old.changed().type() == GroupType.KEY_SHARED) {
             return next;
         }
         if (request.containsKey(GroupOption.AFFINITY.key())) {
@@ -50,7 +50,7 @@ public final class SubscriptionPatch {
         return streams.allNodesHave(NodeRecord.FEATURE_LEVEL) ? next : next.withoutUnusedAffinity();
     }
 
-    public static void refuseUnusedAffinity(SubscriptionDefinition stated) throws StreamException {
+    public static void refuseUnusedAffinity(GroupDefinition stated) throws StreamException {
         if (!stated.equals(stated.withoutUnusedAffinity())) {
             throw StreamException.invalid(
                     stated.group() + ": " + stated.type().refusalOfAffinity());
@@ -110,9 +110,9 @@ public final class SubscriptionPatch {
     private static String typeOf(String text, StreamDefinition stream) throws StreamException {
         for (GroupSettings.StrategyName strategy : GroupSettings.StrategyName.values()) {
             if (Tokens.fold(strategy.name()).equals(Tokens.fold(text.strip()))) {
-                SubscriptionType type = Equivalence.typeOf(strategy);
+                GroupType type = Equivalence.typeOf(strategy);
                 boolean ownKey =
-                        type == SubscriptionType.KEY_SHARED
+                        type == GroupType.KEY_SHARED
                                 && strategy != GroupSettings.StrategyName.KEY_SHARED;
                 if (ownKey
                         && Equivalence.lostOrder(GroupSettings.Choice.of(strategy), stream)

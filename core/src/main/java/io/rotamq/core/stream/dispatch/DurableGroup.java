@@ -6,14 +6,14 @@ import io.rotamq.core.port.Log;
 import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GroupCounter;
 import io.rotamq.core.stream.model.GroupCounts;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.GroupStatus;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.model.SubscriptionCounter;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
-import io.rotamq.core.stream.model.SubscriptionStatus;
-import io.rotamq.core.stream.model.SubscriptionType;
 import io.rotamq.core.stream.parking.ParkedJobs;
 import io.rotamq.core.stream.parking.ParkingPolicy;
 import io.rotamq.core.stream.progress.PartitionProgress;
@@ -35,14 +35,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One durable subscription: a dispatcher for each partition of this node, served in turn. Owned by
- * the stream's shard, which starts {@link #open}, {@link #seek} and {@link #delete} one at a time.
+ * One durable group: a dispatcher for each partition of this node, served in turn. Owned by the
+ * stream's shard, which starts {@link #open}, {@link #seek} and {@link #delete} one at a time.
  */
-public final class DurableSubscription {
+public final class DurableGroup {
     /** Dispatcher turns before the shard gets to do other work. */
     private static final int MAX_TURNS = 64;
 
-    private final SubscriptionContext context;
+    private final GroupContext context;
 
     private final WorkerPool group;
     private final InFlight deliveries;
@@ -60,17 +60,16 @@ public final class DurableSubscription {
     private boolean awaitsBacklog;
     private boolean closed;
 
-    public DurableSubscription(
+    public DurableGroup(
             StreamDefinition stream,
-            SubscriptionDefinition definition,
+            GroupDefinition definition,
             WorkerPool group,
             EventLoop loop,
             DeadLetterSink sink,
             ParkingPolicy parking,
             GroupCounts counts) {
         this.context =
-                new SubscriptionContext(
-                        stream, definition, group, loop, parking, counts, this::wake);
+                new GroupContext(stream, definition, group, loop, parking, counts, this::wake);
         this.byPartition = new PartitionDispatcher[stream.partitions()];
         this.group = group;
 
@@ -79,7 +78,7 @@ public final class DurableSubscription {
         this.deliveries = new InFlight(context, deadLetters, this::replayForWorker);
     }
 
-    public SubscriptionDefinition definition() {
+    public GroupDefinition definition() {
         return context.definition();
     }
 
@@ -161,7 +160,7 @@ public final class DurableSubscription {
                     dispatch();
                 };
         PartitionDispatcher dispatcher =
-                context.definition().type() == SubscriptionType.KEY_SHARED
+                context.definition().type() == GroupType.KEY_SHARED
                         ? new KeyDispatcher(context, reader, deliveries, fetched)
                         : new OffsetDispatcher(context, reader, deliveries, fetched);
         byPartition[reader.partition.index()] = dispatcher;
@@ -178,7 +177,7 @@ public final class DurableSubscription {
     }
 
     /** A change of type delivers what is in flight again. */
-    public void update(SubscriptionDefinition definition) {
+    public void update(GroupDefinition definition) {
         boolean retyped = definition.type() != context.definition().type();
         context.define(definition);
         context.pace.configure(context.options());
@@ -228,7 +227,7 @@ public final class DurableSubscription {
                     next,
                     done.after(_ -> move.reader().dropped.removeFrom(next, done)));
         } else {
-            context.drop(SubscriptionCounter.PURGED, DropReason.PURGED, result.dropped());
+            context.drop(GroupCounter.PURGED, DropReason.PURGED, result.dropped());
             move.save(restart(move.reader(), move.offset()), done);
         }
     }
@@ -433,9 +432,9 @@ public final class DurableSubscription {
         return new PartitionJobs(dispatcher, deliveries, deadLetters);
     }
 
-    public SubscriptionStatus status() {
+    public GroupStatus status() {
         refreshWorkers();
-        return new SubscriptionStatus(
+        return new GroupStatus(
                 context.definition(),
                 context.workers.all().stream().map(each -> each.worker.clientId()).toList(),
                 dispatchers.stream()

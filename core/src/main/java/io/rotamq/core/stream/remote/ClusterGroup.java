@@ -3,7 +3,7 @@ package io.rotamq.core.stream.remote;
 import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.stream.binding.GroupBinding;
 import io.rotamq.core.stream.dispatch.WorkerPool;
-import io.rotamq.core.stream.model.SubscriptionDefinition;
+import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.pace.SharedPace;
 import io.rotamq.core.stream.peer.PeerMessage.Assignment;
 import io.rotamq.core.stream.peer.PeerMessage.AttemptResults;
@@ -12,7 +12,7 @@ import io.rotamq.core.stream.peer.PeerMessage.Evict;
 import io.rotamq.core.stream.peer.PeerMessage.Feedback;
 import io.rotamq.core.stream.peer.PeerMessage.LeaseConfirmed;
 import io.rotamq.core.stream.peer.PeerMessage.LeaseReported;
-import io.rotamq.core.stream.peer.PeerMessage.OfSubscription;
+import io.rotamq.core.stream.peer.PeerMessage.OfGroup;
 import io.rotamq.core.stream.peer.PeerMessage.PermitDemand;
 import io.rotamq.core.stream.peer.PeerMessage.PermitGrant;
 import io.rotamq.core.stream.peer.PeerMessage.RunningAttempts;
@@ -22,18 +22,15 @@ import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
 import java.util.List;
 
-/** Both sides of a durable subscription on one node. Owned by the stream's shard once started. */
-public final class ClusterSubscription {
+/** Both sides of a durable group on one node. Owned by the stream's shard once started. */
+public final class ClusterGroup {
     private final RemoteGroup leaderSide;
     private final LocalWorkers workerSide;
     private final SharedPace pace;
-    private final SubscriptionDefinition initial;
+    private final GroupDefinition initial;
 
-    public ClusterSubscription(
-            SubscriptionDefinition definition,
-            StreamPeers peers,
-            GroupBinding workers,
-            EventLoop loop) {
+    public ClusterGroup(
+            GroupDefinition definition, StreamPeers peers, GroupBinding workers, EventLoop loop) {
         initial = definition;
         pace = new SharedPace(definition.id(), peers, loop, this::untracked);
         leaderSide = new RemoteGroup(definition, peers, workers, loop, pace);
@@ -61,7 +58,7 @@ public final class ClusterSubscription {
         return leaderSide.remoteClientIds();
     }
 
-    public void update(SubscriptionDefinition next) {
+    public void update(GroupDefinition next) {
         leaderSide.update(next);
         workerSide.update(next);
         pace.configure(next.options());
@@ -80,7 +77,7 @@ public final class ClusterSubscription {
         pace.tick();
     }
 
-    public void receive(StreamPeer from, OfSubscription message) {
+    public void receive(StreamPeer from, OfGroup message) {
         switch (message) {
             case Workers workers -> leaderSide.receive(from, workers);
             case Assignment assignment -> leaderSide.receive(from, assignment);

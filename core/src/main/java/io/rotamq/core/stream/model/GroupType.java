@@ -2,8 +2,8 @@ package io.rotamq.core.stream.model;
 
 import java.util.Locale;
 
-/** How a durable subscription divides messages among its workers. */
-public enum SubscriptionType {
+/** How a durable group divides messages among its workers. */
+public enum GroupType {
     /** One worker for all partitions; a second is refused. */
     EXCLUSIVE,
     /** Round robin over workers with credit. */

@@ -4,19 +4,19 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A durable subscription at one moment. Counts are since the broker started. */
-public record SubscriptionStatus(
-        SubscriptionDefinition definition,
+/** A durable group at one moment. Counts are since the broker started. */
+public record GroupStatus(
+        GroupDefinition definition,
         List<String> workers,
         List<Progress> partitions,
-        Map<SubscriptionCounter, Long> counts,
+        Map<GroupCounter, Long> counts,
         JobStatus jobs) {
 
-    public SubscriptionStatus(
-            SubscriptionDefinition definition,
+    public GroupStatus(
+            GroupDefinition definition,
             List<String> workers,
             List<Progress> partitions,
-            Map<SubscriptionCounter, Long> counts) {
+            Map<GroupCounter, Long> counts) {
         this(definition, workers, partitions, counts, JobStatus.NONE);
     }
 
@@ -99,8 +99,8 @@ public record SubscriptionStatus(
      */
     public record BlockedKey(String key, long offset, int queued, String reason) {}
 
-    public SubscriptionStatus with(JobStatus value) {
-        return new SubscriptionStatus(definition, workers, partitions, counts, value);
+    public GroupStatus with(JobStatus value) {
+        return new GroupStatus(definition, workers, partitions, counts, value);
     }
 
     public long lag() {
@@ -123,7 +123,7 @@ public record SubscriptionStatus(
         return partitions.stream().map(Progress::failing).reduce(Failing.NONE, Failing::plus);
     }
 
-    public long count(SubscriptionCounter counter) {
+    public long count(GroupCounter counter) {
         return counts.getOrDefault(counter, 0L);
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
-import io.rotamq.core.stream.model.SubscriptionType;
+import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code exclusive}, {@code shared} and {@code failover}. */
-class SubscriptionTypesTest {
+class GroupTypesTest {
     private final StreamWorld world = new StreamWorld();
 
     private static List<Integer> range(int from, int to) {
@@ -24,7 +24,7 @@ class SubscriptionTypesTest {
 
     @Test
     void exclusiveRefusesASecondWorkerUntilTheFirstIsGone() {
-        world.declare(SubscriptionType.EXCLUSIVE, 2);
+        world.declare(GroupType.EXCLUSIVE, 2);
         StreamClient a =
                 world.worker("a", 10).work(seen -> seen.sequence() < 5 ? Answer.ACK : Answer.NONE);
         StreamClient refused = world.worker("b");
@@ -39,7 +39,7 @@ class SubscriptionTypesTest {
 
     @Test
     void anExclusiveWorkerReplacesItsOwnDeadConnection() {
-        world.declare(SubscriptionType.EXCLUSIVE, 1);
+        world.declare(GroupType.EXCLUSIVE, 1);
         world.worker("a", 10);
         world.publish(3, "k");
 
@@ -48,7 +48,7 @@ class SubscriptionTypesTest {
 
     @Test
     void sharedGoesRoundAcrossPartitions() {
-        world.declare(SubscriptionType.SHARED, 4);
+        world.declare(GroupType.SHARED, 4);
         List<StreamClient> all = List.of(world.worker("a"), world.worker("b"), world.worker("c"));
         world.publish(3, StreamWorld.keys(100));
 
@@ -57,7 +57,7 @@ class SubscriptionTypesTest {
 
     @Test
     void aStalledSharedWorkerHoldsOnlyItsWindow() {
-        world.declare(SubscriptionType.SHARED, 2);
+        world.declare(GroupType.SHARED, 2);
         StreamClient a = world.worker("a");
         StreamClient b = world.worker("b");
         StreamClient stalled = world.worker("c", 10);
@@ -73,7 +73,7 @@ class SubscriptionTypesTest {
 
     @Test
     void aSmallWindowIsSharedByAllPartitions() {
-        world.declare(SubscriptionType.SHARED, 4);
+        world.declare(GroupType.SHARED, 4);
         world.publish(5, StreamWorld.keys(100));
 
         assertThat(world.worker("a", 1).work().seen.subList(0, 20))
@@ -83,7 +83,7 @@ class SubscriptionTypesTest {
 
     @Test
     void failoverContinuesFromTheLowestUnacknowledgedOffset() {
-        world.declare(SubscriptionType.FAILOVER, 1);
+        world.declare(GroupType.FAILOVER, 1);
         StreamClient a =
                 world.worker("a", 50)
                         .work(seen -> seen.sequence() < 450 ? Answer.ACK : Answer.NONE);
@@ -102,7 +102,7 @@ class SubscriptionTypesTest {
 
     @Test
     void standbyChurnDoesNotDisturbTheActiveWorker() {
-        world.declare(SubscriptionType.FAILOVER, 1);
+        world.declare(GroupType.FAILOVER, 1);
         StreamClient active = world.worker("z");
         for (int i = 0; i < 100; i++) {
             List<StreamClient> standby = List.of(world.worker("b"), world.worker("c"));
@@ -115,7 +115,7 @@ class SubscriptionTypesTest {
 
     @Test
     void failoverSpreadsPartitionsEvenly() {
-        world.declare(SubscriptionType.FAILOVER, 8);
+        world.declare(GroupType.FAILOVER, 8);
         StreamClient a = world.worker("a");
         StreamClient b = world.worker("b");
         StreamClient c = world.worker("c");
@@ -127,7 +127,7 @@ class SubscriptionTypesTest {
 
     @ParameterizedTest
     @EnumSource
-    void aSubscriptionOutlivesItsWorkers(SubscriptionType type) {
+    void aSubscriptionOutlivesItsWorkers(GroupType type) {
         world.declare(type, 2);
         world.publish(1, StreamWorld.keys(5));
         world.worker("a", 10).kill();
@@ -147,7 +147,7 @@ class SubscriptionTypesTest {
 
     @Test
     void aSharedRetryDoesNotWaitForAHungWorker() {
-        world.declare(SubscriptionType.SHARED, 1);
+        world.declare(GroupType.SHARED, 1);
         world.worker("hung", 1);
         world.publish(1, "k");
         StreamClient healthy = world.worker("a", 32);

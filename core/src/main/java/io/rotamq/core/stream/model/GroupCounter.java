@@ -2,8 +2,8 @@ package io.rotamq.core.stream.model;
 
 import java.util.Locale;
 
-/** What is counted for each durable subscription. */
-public enum SubscriptionCounter {
+/** What is counted for each durable group. */
+public enum GroupCounter {
     DELIVERED("Deliveries, including repeated ones"),
     REDELIVERED("Deliveries after a failed attempt"),
     ACKNOWLEDGED("Messages acknowledged"),
@@ -19,7 +19,7 @@ public enum SubscriptionCounter {
 
     private final String description;
 
-    SubscriptionCounter(String description) {
+    GroupCounter(String description) {
         this.description = description;
     }
 

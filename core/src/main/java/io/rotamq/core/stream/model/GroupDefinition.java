@@ -15,23 +15,23 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A share group that is served from a stream.
+ * A group that is served from a stream.
  *
  * @param id names its cursors; 0 until the catalog assigns it
  * @param start where it begins when it is created
- * @param options those {@linkplain GroupOption#OF_SUBSCRIPTIONS of subscriptions}; the others have
- *     their defaults
+ * @param options those {@linkplain GroupOption#OF_DURABLE_GROUPS of groups}; the others have their
+ *     defaults
  * @param formerFilters those that it had before; its share name stays reserved with them
  * @param formerStreams those that it has left, oldest first; the present one and later ones from
  *     the seal of the change that leaves them
  * @param change null unless it is getting a new key, filter or number of partitions
  * @param databases those to which its workers write
  */
-public record SubscriptionDefinition(
+public record GroupDefinition(
         long id,
         String share,
         TopicFilter filter,
-        SubscriptionType type,
+        GroupType type,
         Position start,
         GroupOptions options,
         boolean paused,
@@ -41,7 +41,7 @@ public record SubscriptionDefinition(
         @Nullable Change change,
         List<Database> databases) {
 
-    public SubscriptionDefinition {
+    public GroupDefinition {
         databases = List.copyOf(databases);
         formerFilters = List.copyOf(formerFilters);
         formerStreams = List.copyOf(formerStreams);
@@ -58,7 +58,7 @@ public record SubscriptionDefinition(
     public record Change(
             String stream,
             TopicFilter filter,
-            SubscriptionType type,
+            GroupType type,
             boolean retires,
             List<Long> ends,
             @Nullable Change next) {
@@ -95,7 +95,7 @@ public record SubscriptionDefinition(
     /**
      * A stream that the group has left by a change, with the definition that its jobs had there.
      *
-     * @param subscription the group's identifier in that stream
+     * @param groupId the group's identifier in that stream
      * @param sealedAt a wall time by which all of those jobs were stored
      * @param lastJobs for each partition that had records, the job id of the last one before the
      *     seal
@@ -104,9 +104,9 @@ public record SubscriptionDefinition(
             long id,
             String name,
             RoutingKey key,
-            long subscription,
+            long groupId,
             TopicFilter filter,
-            SubscriptionType type,
+            GroupType type,
             long sealedAt,
             List<String> lastJobs) {
         public FormerStream {
@@ -139,11 +139,11 @@ public record SubscriptionDefinition(
         IMPORTED
     }
 
-    public SubscriptionDefinition(
+    public GroupDefinition(
             long id,
             String share,
             TopicFilter filter,
-            SubscriptionType type,
+            GroupType type,
             Position start,
             GroupOptions options,
             boolean paused) {
@@ -168,14 +168,13 @@ public record SubscriptionDefinition(
 
     /** Whether it keeps order per key, and gives a key's next job to any free worker. */
     public boolean usesAnyFreeWorker() {
-        return type == SubscriptionType.KEY_SHARED && get(GroupOption.AFFINITY) == KeyAffinity.NONE;
+        return type == GroupType.KEY_SHARED && get(GroupOption.AFFINITY) == KeyAffinity.NONE;
     }
 
     /** After a change of its type: only {@code key_shared} has an affinity, now or later. */
-    public SubscriptionDefinition withoutUnusedAffinity() {
-        return type == SubscriptionType.KEY_SHARED
-                        || (change != null
-                                && changes().getLast().type() == SubscriptionType.KEY_SHARED)
+    public GroupDefinition withoutUnusedAffinity() {
+        return type == GroupType.KEY_SHARED
+                        || (change != null && changes().getLast().type() == GroupType.KEY_SHARED)
                 ? this
                 : withOptions(options.with(GroupOption.AFFINITY, KeyAffinity.HASH));
     }
@@ -192,8 +191,8 @@ public record SubscriptionDefinition(
         return Long.toString(id);
     }
 
-    public SubscriptionDefinition withPaused(boolean value) {
-        return new SubscriptionDefinition(
+    public GroupDefinition withPaused(boolean value) {
+        return new GroupDefinition(
                 id,
                 share,
                 filter,
@@ -208,8 +207,8 @@ public record SubscriptionDefinition(
                 databases);
     }
 
-    public SubscriptionDefinition withOptions(GroupOptions value) {
-        return new SubscriptionDefinition(
+    public GroupDefinition withOptions(GroupOptions value) {
+        return new GroupDefinition(
                 id,
                 share,
                 filter,
@@ -224,8 +223,8 @@ public record SubscriptionDefinition(
                 databases);
     }
 
-    public SubscriptionDefinition withBacklog(Backlog value) {
-        return new SubscriptionDefinition(
+    public GroupDefinition withBacklog(Backlog value) {
+        return new GroupDefinition(
                 id,
                 share,
                 filter,
@@ -240,8 +239,8 @@ public record SubscriptionDefinition(
                 databases);
     }
 
-    public SubscriptionDefinition withChange(List<TopicFilter> former, @Nullable Change next) {
-        return new SubscriptionDefinition(
+    public GroupDefinition withChange(List<TopicFilter> former, @Nullable Change next) {
+        return new GroupDefinition(
                 id,
                 share,
                 filter,
@@ -256,10 +255,10 @@ public record SubscriptionDefinition(
                 databases);
     }
 
-    public SubscriptionDefinition withFormerStream(FormerStream left) {
+    public GroupDefinition withFormerStream(FormerStream left) {
         List<FormerStream> all = new ArrayList<>(formerStreams);
         all.add(left);
-        return new SubscriptionDefinition(
+        return new GroupDefinition(
                 id,
                 share,
                 filter,
@@ -274,8 +273,8 @@ public record SubscriptionDefinition(
                 databases);
     }
 
-    public SubscriptionDefinition withDatabases(List<Database> value) {
-        return new SubscriptionDefinition(
+    public GroupDefinition withDatabases(List<Database> value) {
+        return new GroupDefinition(
                 id,
                 share,
                 filter,
@@ -293,8 +292,8 @@ public record SubscriptionDefinition(
     /**
      * With the changes of an earlier version of the same group, and its databases if it names none.
      */
-    public SubscriptionDefinition withChangesOf(SubscriptionDefinition old) {
-        return new SubscriptionDefinition(
+    public GroupDefinition withChangesOf(GroupDefinition old) {
+        return new GroupDefinition(
                 id,
                 share,
                 filter,
@@ -320,7 +319,7 @@ public record SubscriptionDefinition(
 
     /** The identifier that it had before its first change. */
     public long firstId() {
-        return formerStreams.isEmpty() ? id : formerStreams.getFirst().subscription();
+        return formerStreams.isEmpty() ? id : formerStreams.getFirst().groupId();
     }
 
     /** The former streams whose jobs come before those in one of its streams. */
@@ -329,22 +328,22 @@ public record SubscriptionDefinition(
     }
 
     /** What it will be after all its changes; itself if it has none. */
-    public SubscriptionDefinition changed() {
-        SubscriptionDefinition last = this;
+    public GroupDefinition changed() {
+        GroupDefinition last = this;
         while (last.change != null) {
             last = last.afterFirstChange();
         }
         return last;
     }
 
-    public SubscriptionDefinition afterFirstChange() {
+    public GroupDefinition afterFirstChange() {
         if (change == null) {
             return this;
         }
         List<TopicFilter> former = new ArrayList<>(formerFilters);
         former.add(filter);
         former.removeIf(change.filter()::equals);
-        return new SubscriptionDefinition(
+        return new GroupDefinition(
                         0,
                         share,
                         change.filter(),
@@ -375,8 +374,8 @@ public record SubscriptionDefinition(
                 : Math.min(end, change.ends().get(partition));
     }
 
-    SubscriptionDefinition withStart(Position value) {
-        return new SubscriptionDefinition(
+    GroupDefinition withStart(Position value) {
+        return new GroupDefinition(
                 id,
                 share,
                 filter,
@@ -391,8 +390,8 @@ public record SubscriptionDefinition(
                 databases);
     }
 
-    SubscriptionDefinition withId(long value) {
-        return new SubscriptionDefinition(
+    GroupDefinition withId(long value) {
+        return new GroupDefinition(
                 value,
                 share,
                 filter,
