@@ -1,6 +1,6 @@
 package io.rotamq.bench;
 
-import io.rotamq.core.index.TopicTrie;
+import io.rotamq.core.publish.index.TopicTrie;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package io.rotamq.bench;
 
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.Worker;
+import io.rotamq.core.plaingroup.strategy.Grant;
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Worker;
-import io.rotamq.core.strategy.Grant;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;

@@ -1,10 +1,10 @@
 package io.rotamq.bench;
 
-import io.rotamq.core.flow.Window;
-import io.rotamq.core.strategy.ConnectionDetails;
-import io.rotamq.core.strategy.Grant;
-import io.rotamq.core.strategy.Message;
-import io.rotamq.core.strategy.Recipient;
+import io.rotamq.core.plaingroup.strategy.ConnectionDetails;
+import io.rotamq.core.plaingroup.strategy.Grant;
+import io.rotamq.core.plaingroup.strategy.Message;
+import io.rotamq.core.plaingroup.strategy.Recipient;
+import io.rotamq.core.session.flow.Window;
 
 /** The session of a connected worker, with a window of 100. */
 final class WorkerSession implements Recipient {

@@ -6,7 +6,7 @@ import io.rotamq.cluster.etcd.EtcdListing;
 import io.rotamq.cluster.etcd.EtcdOptions;
 import io.rotamq.cluster.etcd.EtcdOptions.Endpoint;
 import io.rotamq.cluster.tls.ReloadingSslContext;
-import io.rotamq.core.registry.Registry;
+import io.rotamq.core.cluster.registry.Registry;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -12,7 +12,7 @@ import io.rotamq.cluster.wire.Heartbeat;
 import io.rotamq.cluster.wire.Hello;
 import io.rotamq.cluster.wire.StringCache;
 import io.rotamq.cluster.wire.WireReader;
-import io.rotamq.core.link.Frame;
+import io.rotamq.core.cluster.link.Frame;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rotamq.cluster.EtcdSettings.Login;
 import io.rotamq.cluster.EtcdSettings.Tls;
 import io.rotamq.cluster.etcd.EtcdOptions;
-import io.rotamq.core.registry.Registry.State;
+import io.rotamq.core.cluster.registry.Registry.State;
 import io.rotamq.testkit.process.EtcdProcess;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static io.rotamq.cluster.Node.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.cluster.Outcome;
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.Registry.Write;
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.cluster.registry.Registry.Write;
 import io.rotamq.testkit.process.EtcdProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;

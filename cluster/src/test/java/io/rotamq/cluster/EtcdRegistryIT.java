@@ -1,7 +1,7 @@
 package io.rotamq.cluster;
 
 import io.rotamq.core.cluster.RegistryContract;
-import io.rotamq.core.registry.Registry;
+import io.rotamq.core.cluster.registry.Registry;
 import io.rotamq.testkit.process.EtcdProcess;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.cluster.EtcdSettings.Login;
 import io.rotamq.core.cluster.Outcome;
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.Registry.Write;
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.cluster.registry.Registry.Write;
 import io.rotamq.testkit.process.EtcdProcess;
 import java.io.IOException;
 import java.nio.file.Files;

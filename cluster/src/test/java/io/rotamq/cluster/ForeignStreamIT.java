@@ -17,7 +17,7 @@ import io.rotamq.cluster.wire.WireReader;
 import io.rotamq.cluster.wire.WireWriter;
 import io.rotamq.core.cluster.Frames;
 import io.rotamq.core.cluster.RecordingListener;
-import io.rotamq.core.link.Frame;
+import io.rotamq.core.cluster.link.Frame;
 import io.rotamq.formats.limit.UnknownPeers;
 import java.io.IOException;
 import java.net.InetAddress;

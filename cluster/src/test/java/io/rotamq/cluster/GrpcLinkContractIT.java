@@ -1,7 +1,7 @@
 package io.rotamq.cluster;
 
 import io.rotamq.core.cluster.LinkContract;
-import io.rotamq.core.link.Link;
+import io.rotamq.core.cluster.link.Link;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 

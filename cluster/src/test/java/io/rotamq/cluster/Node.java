@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.rotamq.core.cluster.Outcome;
 import io.rotamq.core.cluster.Replica;
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.Registry.Write;
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.cluster.registry.Registry.Write;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -1,7 +1,7 @@
 package io.rotamq.core;
 
+import io.rotamq.core.plaingroup.strategy.Message;
 import io.rotamq.core.port.Waker;
-import io.rotamq.core.strategy.Message;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;

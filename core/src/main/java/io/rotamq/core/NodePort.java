@@ -1,17 +1,17 @@
 package io.rotamq.core;
 
 import io.rotamq.core.cluster.membership.LocalNode;
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.job.retry.DeadLetterSink;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.GroupOwner;
+import io.rotamq.core.plaingroup.Worker;
+import io.rotamq.core.plaingroup.strategy.Roster;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.recovery.BacklogRecovery;
-import io.rotamq.core.retained.RetainedStore;
-import io.rotamq.core.retry.DeadLetterSink;
-import io.rotamq.core.route.Routes;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.share.GroupOwner;
-import io.rotamq.core.share.Worker;
-import io.rotamq.core.strategy.Roster;
+import io.rotamq.core.port.loop.EventLoop;
+import io.rotamq.core.publish.retained.RetainedStore;
+import io.rotamq.core.publish.route.Routes;
+import io.rotamq.core.store.recovery.BacklogRecovery;
 import io.rotamq.core.stream.StreamHost;
 import io.rotamq.core.stream.delay.DelayedSink;
 import io.rotamq.mqtt.topic.SubscriptionFilter;

@@ -1,9 +1,9 @@
 package io.rotamq.core;
 
-import io.rotamq.core.durable.StoredMessage;
+import io.rotamq.core.plaingroup.strategy.Message;
 import io.rotamq.core.publish.PendingCommit;
 import io.rotamq.core.publish.PublishPort;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.store.StoredMessage;
 import io.rotamq.mqtt.topic.TopicName;
 
 /** Connects one shard's publish path to the non-shared subscribers of all shards. */

@@ -1,14 +1,14 @@
 package io.rotamq.core;
 
-import io.rotamq.core.budget.MemoryBudget;
-import io.rotamq.core.durable.IdGenerator;
-import io.rotamq.core.lifecycle.SessionDirectory;
-import io.rotamq.core.paging.PageBudget;
+import io.rotamq.core.memory.budget.MemoryBudget;
+import io.rotamq.core.memory.paging.PageBudget;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Ports;
-import io.rotamq.core.retained.RetainedStore;
-import io.rotamq.core.retained.RetainedVersions;
-import io.rotamq.core.route.Routes;
+import io.rotamq.core.publish.retained.RetainedStore;
+import io.rotamq.core.publish.retained.RetainedVersions;
+import io.rotamq.core.publish.route.Routes;
+import io.rotamq.core.session.lifecycle.SessionDirectory;
+import io.rotamq.core.store.IdGenerator;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 

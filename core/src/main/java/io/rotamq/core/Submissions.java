@@ -1,11 +1,11 @@
 package io.rotamq.core;
 
 import io.rotamq.core.cluster.Cluster;
+import io.rotamq.core.plaingroup.strategy.Publisher;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.publish.ControlCharacterPolicy;
 import io.rotamq.core.publish.SessionlessPublish;
-import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
 

@@ -1,18 +1,18 @@
 package io.rotamq.core;
 
-import io.rotamq.core.durable.Journal;
-import io.rotamq.core.durable.MessageRef;
-import io.rotamq.core.durable.StoredMessage;
+import io.rotamq.core.plaingroup.BacklogEntry;
+import io.rotamq.core.plaingroup.Backpressure;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.KeyLock;
+import io.rotamq.core.plaingroup.RedeliveryOffer;
+import io.rotamq.core.plaingroup.Worker;
+import io.rotamq.core.plaingroup.strategy.Grant;
+import io.rotamq.core.plaingroup.strategy.Message;
 import io.rotamq.core.publish.PendingCommit;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.share.BacklogEntry;
-import io.rotamq.core.share.Backpressure;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.RedeliveryOffer;
-import io.rotamq.core.share.Worker;
-import io.rotamq.core.strategy.Grant;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.store.Journal;
+import io.rotamq.core.store.MessageRef;
+import io.rotamq.core.store.StoredMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,14 +1,14 @@
 package io.rotamq.core;
 
 import io.rotamq.core.cluster.ClusterShard;
-import io.rotamq.core.durable.StoredMessage;
-import io.rotamq.core.lifecycle.WaitingSessions;
+import io.rotamq.core.plaingroup.GroupOwner;
+import io.rotamq.core.plaingroup.MessageStore;
+import io.rotamq.core.plaingroup.Worker;
+import io.rotamq.core.plaingroup.strategy.Message;
 import io.rotamq.core.publish.ThrottledPublishers;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.share.GroupOwner;
-import io.rotamq.core.share.MessageStore;
-import io.rotamq.core.share.Worker;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.session.lifecycle.WaitingSessions;
+import io.rotamq.core.store.StoredMessage;
 
 /** Executes the entries of a shard's mailbox. Owned by the shard. */
 final class TaskRunner implements Mailbox.Reader {

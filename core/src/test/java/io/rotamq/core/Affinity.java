@@ -2,9 +2,9 @@ package io.rotamq.core;
 
 import static io.rotamq.core.port.GroupSettings.StrategyName.STICKY;
 
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.Worker;
 import io.rotamq.core.session.Subscription;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Worker;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.HashMap;
 import java.util.List;

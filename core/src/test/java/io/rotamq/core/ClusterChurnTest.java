@@ -2,6 +2,8 @@ package io.rotamq.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.plaingroup.GroupSnapshot.ConnectionSnapshot;
+import io.rotamq.core.plaingroup.GroupSnapshot.WorkerSnapshot;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
@@ -9,8 +11,6 @@ import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.RetryPolicy;
-import io.rotamq.core.share.GroupSnapshot.ConnectionSnapshot;
-import io.rotamq.core.share.GroupSnapshot.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

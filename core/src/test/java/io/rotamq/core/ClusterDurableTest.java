@@ -3,7 +3,7 @@ package io.rotamq.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.ClusterWorld.Box;
-import io.rotamq.core.link.Frame;
+import io.rotamq.core.cluster.link.Frame;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.OfflineWorkers;

@@ -2,7 +2,7 @@ package io.rotamq.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.link.Frame;
+import io.rotamq.core.cluster.link.Frame;
 import io.rotamq.core.port.Counter;
 import java.util.ArrayList;
 import java.util.List;

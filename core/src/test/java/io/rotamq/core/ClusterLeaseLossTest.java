@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.ClusterWorld.Box;
 import io.rotamq.core.cluster.Outcome;
-import io.rotamq.core.link.Frame;
+import io.rotamq.core.cluster.link.Frame;
+import io.rotamq.core.cluster.registry.Registry.Write;
+import io.rotamq.core.cluster.registry.RegistryKey;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
-import io.rotamq.core.registry.Registry.Write;
-import io.rotamq.core.registry.RegistryKey;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,12 +2,12 @@ package io.rotamq.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.GroupSnapshot.WorkerSnapshot;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.OfflineWorkers;
 import io.rotamq.core.port.GroupSettings.Overflow;
 import io.rotamq.core.port.GroupSettings.StrategyName;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.share.GroupSnapshot.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

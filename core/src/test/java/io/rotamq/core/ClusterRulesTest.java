@@ -3,11 +3,11 @@ package io.rotamq.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.ClusterWorld.Box;
+import io.rotamq.core.cluster.registry.RegistryKey;
+import io.rotamq.core.cluster.rule.Rule;
+import io.rotamq.core.cluster.rule.RuleStore;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.StrategyName;
-import io.rotamq.core.registry.RegistryKey;
-import io.rotamq.core.rule.Rule;
-import io.rotamq.core.rule.RuleStore;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
 import java.util.List;

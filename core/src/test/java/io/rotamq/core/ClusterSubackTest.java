@@ -2,8 +2,8 @@ package io.rotamq.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.link.Channels;
-import io.rotamq.core.link.Frame;
+import io.rotamq.core.cluster.link.Channels;
+import io.rotamq.core.cluster.link.Frame;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.GroupSettings;
 import java.util.List;

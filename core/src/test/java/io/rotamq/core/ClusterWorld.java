@@ -2,13 +2,15 @@ package io.rotamq.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.adoption.Fencing;
-import io.rotamq.core.adoption.StoreRemoval;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterPorts;
 import io.rotamq.core.cluster.ClusterSettings;
 import io.rotamq.core.cluster.SimRegistries;
 import io.rotamq.core.cluster.SimRegistry;
+import io.rotamq.core.cluster.adoption.Fencing;
+import io.rotamq.core.cluster.adoption.StoreRemoval;
+import io.rotamq.core.cluster.rule.Rule;
+import io.rotamq.core.cluster.rule.RuleStore;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Clock;
@@ -21,8 +23,6 @@ import io.rotamq.core.port.MemoryStore;
 import io.rotamq.core.port.Ports;
 import io.rotamq.core.port.SharingSettings;
 import io.rotamq.core.port.Store;
-import io.rotamq.core.rule.Rule;
-import io.rotamq.core.rule.RuleStore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -1,15 +1,15 @@
 package io.rotamq.core;
 
 import io.rotamq.core.ModelSession.ModelSubscription;
-import io.rotamq.core.durable.BacklogRecord;
-import io.rotamq.core.durable.DeliveryRecord;
-import io.rotamq.core.durable.DeliveryRecord.Stage;
-import io.rotamq.core.durable.InboundRecord;
-import io.rotamq.core.durable.SessionRecord;
-import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.plaingroup.Group;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
-import io.rotamq.core.share.Group;
+import io.rotamq.core.session.lifecycle.SessionEntry;
+import io.rotamq.core.store.BacklogRecord;
+import io.rotamq.core.store.DeliveryRecord;
+import io.rotamq.core.store.DeliveryRecord.Stage;
+import io.rotamq.core.store.InboundRecord;
+import io.rotamq.core.store.SessionRecord;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.rotamq.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.cluster.registry.RendezvousHash;
 import io.rotamq.core.port.GroupSettings.StrategyName;
-import io.rotamq.core.registry.RendezvousHash;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package io.rotamq.core;
 
 import io.rotamq.core.Link.Delivery;
 import io.rotamq.core.ModelSession.ModelSubscription;
+import io.rotamq.core.plaingroup.Group;
 import io.rotamq.core.port.CoreSettings.Overlap;
-import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;

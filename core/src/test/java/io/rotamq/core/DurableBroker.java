@@ -1,6 +1,5 @@
 package io.rotamq.core;
 
-import io.rotamq.core.lifecycle.ReplaceableSessions;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Clock;
@@ -8,6 +7,7 @@ import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.MemoryStore;
 import io.rotamq.core.port.Ports;
 import io.rotamq.core.port.Store;
+import io.rotamq.core.session.lifecycle.ReplaceableSessions;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ConnectProperties;

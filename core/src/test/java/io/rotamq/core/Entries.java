@@ -1,17 +1,17 @@
 package io.rotamq.core;
 
-import io.rotamq.core.durable.BacklogRecord;
-import io.rotamq.core.durable.DeliveryRecord;
-import io.rotamq.core.durable.InboundRecord;
-import io.rotamq.core.durable.MessageRecord;
-import io.rotamq.core.durable.PageRecord;
-import io.rotamq.core.durable.RetainedRecord;
-import io.rotamq.core.durable.SegmentRecord;
-import io.rotamq.core.durable.SessionRecord;
-import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.port.MemoryStore;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.Store.Progress;
+import io.rotamq.core.store.BacklogRecord;
+import io.rotamq.core.store.DeliveryRecord;
+import io.rotamq.core.store.InboundRecord;
+import io.rotamq.core.store.MessageRecord;
+import io.rotamq.core.store.PageRecord;
+import io.rotamq.core.store.RetainedRecord;
+import io.rotamq.core.store.SegmentRecord;
+import io.rotamq.core.store.SessionRecord;
+import io.rotamq.core.store.SubscriptionRecord;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.Arrays;

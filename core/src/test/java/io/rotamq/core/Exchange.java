@@ -1,6 +1,6 @@
 package io.rotamq.core;
 
-import io.rotamq.core.share.Group;
+import io.rotamq.core.plaingroup.Group;
 import org.jspecify.annotations.Nullable;
 
 /** A delivery of QoS 1 or 2 to a session, from its first PUBLISH to its last acknowledgement. */

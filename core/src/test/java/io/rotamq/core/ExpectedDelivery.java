@@ -1,6 +1,6 @@
 package io.rotamq.core;
 
-import io.rotamq.core.share.Group;
+import io.rotamq.core.plaingroup.Group;
 import org.jspecify.annotations.Nullable;
 
 /**

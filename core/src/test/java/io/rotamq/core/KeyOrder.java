@@ -1,8 +1,8 @@
 package io.rotamq.core;
 
 import io.rotamq.core.ModelSession.ModelSubscription;
+import io.rotamq.core.plaingroup.Group;
 import io.rotamq.core.session.SessionInsight;
-import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.Publish;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.rotamq.core;
 
 import io.rotamq.core.Simulation.Frame;
-import io.rotamq.core.paging.TinyPages;
+import io.rotamq.core.memory.paging.TinyPages;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Clock;

@@ -1,17 +1,17 @@
 package io.rotamq.core;
 
-import io.rotamq.core.budget.MemoryBudget;
 import io.rotamq.core.cluster.ClusterShard;
 import io.rotamq.core.cluster.ClusterSnapshot;
-import io.rotamq.core.durable.Journal;
-import io.rotamq.core.lifecycle.SessionDirectory;
-import io.rotamq.core.lifecycle.SessionLifecycle;
-import io.rotamq.core.link.Frame;
-import io.rotamq.core.migration.MigrationRouter;
-import io.rotamq.core.migration.SessionSnapshots;
-import io.rotamq.core.retained.RetainedStore;
+import io.rotamq.core.cluster.link.Frame;
+import io.rotamq.core.cluster.migration.MigrationRouter;
+import io.rotamq.core.cluster.migration.SessionSnapshots;
+import io.rotamq.core.memory.budget.MemoryBudget;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.publish.retained.RetainedStore;
 import io.rotamq.core.session.SessionInsight;
-import io.rotamq.core.share.Group;
+import io.rotamq.core.session.lifecycle.SessionDirectory;
+import io.rotamq.core.session.lifecycle.SessionLifecycle;
+import io.rotamq.core.store.Journal;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.rotamq.core;
 
+import io.rotamq.core.plaingroup.Group;
 import io.rotamq.core.port.GroupSettings.StrategyName;
-import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.EnumSet;

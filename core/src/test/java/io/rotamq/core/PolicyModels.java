@@ -1,8 +1,8 @@
 package io.rotamq.core;
 
+import io.rotamq.core.plaingroup.Group;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.SharingSettings.GroupRules;
-import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.List;

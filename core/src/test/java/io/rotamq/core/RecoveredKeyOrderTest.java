@@ -2,13 +2,13 @@ package io.rotamq.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.link.Frame;
+import io.rotamq.core.cluster.link.Frame;
+import io.rotamq.core.cluster.registry.RendezvousHash;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.GroupSettings.Choice;
 import io.rotamq.core.port.GroupSettings.StrategyName;
 import io.rotamq.core.port.RetryPolicy;
-import io.rotamq.core.registry.RendezvousHash;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;

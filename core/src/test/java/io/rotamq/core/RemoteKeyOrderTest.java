@@ -3,10 +3,10 @@ package io.rotamq.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.cluster.ClusterSettings;
-import io.rotamq.core.link.Frame;
+import io.rotamq.core.cluster.link.Frame;
+import io.rotamq.core.cluster.registry.RendezvousHash;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.GroupSettings.StrategyName;
-import io.rotamq.core.registry.RendezvousHash;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;

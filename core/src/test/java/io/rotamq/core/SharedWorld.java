@@ -1,5 +1,6 @@
 package io.rotamq.core;
 
+import io.rotamq.core.plaingroup.Group;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.GroupSettings;
@@ -14,7 +15,6 @@ import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.port.SharingSettings;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.share.Group;
 import java.util.Objects;
 import java.util.Set;
 

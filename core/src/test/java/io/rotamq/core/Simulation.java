@@ -1,11 +1,11 @@
 package io.rotamq.core;
 
-import io.rotamq.core.lifecycle.SessionEntry;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Authorizer.Decision;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.publish.PublishPipeline;
 import io.rotamq.core.session.Session;
+import io.rotamq.core.session.lifecycle.SessionEntry;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ConnectProperties;

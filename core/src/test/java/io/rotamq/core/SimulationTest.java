@@ -2,7 +2,7 @@ package io.rotamq.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.paging.TinyPages;
+import io.rotamq.core.memory.paging.TinyPages;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

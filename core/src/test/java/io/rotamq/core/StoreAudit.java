@@ -1,14 +1,14 @@
 package io.rotamq.core;
 
-import io.rotamq.core.durable.BacklogRecord;
-import io.rotamq.core.durable.DeliveryRecord;
-import io.rotamq.core.durable.InboundRecord;
-import io.rotamq.core.durable.SessionRecord;
-import io.rotamq.core.durable.SubscriptionRecord;
-import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.plaingroup.Group;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.share.Group;
+import io.rotamq.core.session.lifecycle.SessionEntry;
+import io.rotamq.core.store.BacklogRecord;
+import io.rotamq.core.store.DeliveryRecord;
+import io.rotamq.core.store.InboundRecord;
+import io.rotamq.core.store.SessionRecord;
+import io.rotamq.core.store.SubscriptionRecord;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.HashMap;
 import java.util.HashSet;

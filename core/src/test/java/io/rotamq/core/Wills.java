@@ -1,8 +1,8 @@
 package io.rotamq.core;
 
-import io.rotamq.core.durable.DeliveryRecord;
-import io.rotamq.core.durable.SessionRecord;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.store.DeliveryRecord;
+import io.rotamq.core.store.SessionRecord;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.HashMap;

@@ -8,8 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.rotamq.cluster.EtcdSettings;
 import io.rotamq.cluster.TcpRelay;
-import io.rotamq.core.registry.NodeRecord;
-import io.rotamq.core.registry.RegistryKey;
+import io.rotamq.core.cluster.registry.NodeRecord;
+import io.rotamq.core.cluster.registry.RegistryKey;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.process.EtcdProcess;

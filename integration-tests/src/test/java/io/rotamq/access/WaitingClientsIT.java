@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rotamq.access.HookService.Response;
-import io.rotamq.core.ratelimit.Rate;
+import io.rotamq.core.connection.ratelimit.Rate;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.RawClient;

@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import io.rotamq.core.durable.SnapshotItems;
+import io.rotamq.core.store.SnapshotItems;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -210,8 +210,8 @@ class ModulesTest {
                                                 "io.rotamq.formats.address",
                                                 "io.rotamq.formats.limit",
                                                 "io.rotamq.formats.tls",
-                                                "io.rotamq.core.link",
-                                                "io.rotamq.core.registry",
+                                                "io.rotamq.core.cluster.link",
+                                                "io.rotamq.core.cluster.registry",
                                                 "io.rotamq.mqtt",
                                                 "io.rotamq.mqtt.topic",
                                                 "java..",
@@ -387,8 +387,8 @@ class ModulesTest {
                         "io.rotamq.replication..",
                         "io.rotamq.storage..",
                         "io.rotamq.core.port",
-                        "io.rotamq.core.registry",
-                        "io.rotamq.core.replica",
+                        "io.rotamq.core.cluster.registry",
+                        "io.rotamq.core.cluster.replica",
                         "io.rotamq.formats.limit",
                         "java..",
                         "javax.net.ssl..",

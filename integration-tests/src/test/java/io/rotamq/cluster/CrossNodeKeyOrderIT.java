@@ -3,7 +3,7 @@ package io.rotamq.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.core.registry.RendezvousHash;
+import io.rotamq.core.cluster.registry.RendezvousHash;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;
 import io.rotamq.testkit.KeyLedger;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.cluster.EtcdRegistry;
 import io.rotamq.cluster.EtcdSettings;
-import io.rotamq.core.registry.NodeRecord;
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.RegistryKey;
+import io.rotamq.core.cluster.registry.NodeRecord;
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.cluster.registry.RegistryKey;
 import io.rotamq.testkit.ClusterNode;
 import io.rotamq.testkit.TestCluster;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.rotamq.compatibility;
 
-import io.rotamq.core.registry.NodeRecord;
+import io.rotamq.core.cluster.registry.NodeRecord;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,7 +5,7 @@ import static io.rotamq.contract.TestGroup.jobs;
 import static io.rotamq.contract.TestGroup.persistent;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.retry.ErrorText;
+import io.rotamq.core.job.retry.ErrorText;
 import io.rotamq.testkit.AckPacket;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Property;

@@ -6,7 +6,7 @@ import static io.rotamq.explain.Operator.row;
 import static io.rotamq.explain.Operator.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.latency.Latency;
+import io.rotamq.core.admin.latency.Latency;
 import io.rotamq.testkit.AckPacket;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Props;

@@ -3,8 +3,8 @@ package io.rotamq.jobs;
 import static io.rotamq.testkit.ApiBroker.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.durablegroup.change.RunningChanges;
 import io.rotamq.core.stream.Streams;
-import io.rotamq.core.stream.change.RunningChanges;
 import io.rotamq.groups.TestGroup;
 import io.rotamq.testkit.ApiBroker;
 import io.rotamq.testkit.RawClient;

@@ -7,9 +7,9 @@ import static io.rotamq.replication.ReplicationNodes.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rotamq.core.registry.RecordFields;
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.replica.Slots;
+import io.rotamq.core.cluster.registry.RecordFields;
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.cluster.replica.Slots;
 import io.rotamq.replication.placement.GroupName;
 import io.rotamq.replication.placement.GroupRecord;
 import io.rotamq.replication.placement.PeerRecord;

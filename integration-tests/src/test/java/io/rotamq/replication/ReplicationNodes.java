@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.rotamq.cluster.EtcdRegistry;
 import io.rotamq.cluster.EtcdSettings;
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.cluster.replica.Slots;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.replica.Slots;
 import io.rotamq.replication.raft.RaftEndpoint;
 import io.rotamq.storage.RocksDbStore;
 import io.rotamq.storage.StorageSettings;

@@ -3,7 +3,7 @@ package io.rotamq.sharing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.core.retry.ErrorText;
+import io.rotamq.core.job.retry.ErrorText;
 import io.rotamq.testkit.Admin;
 import io.rotamq.testkit.ConnectPacket;
 import io.rotamq.testkit.Fresh;

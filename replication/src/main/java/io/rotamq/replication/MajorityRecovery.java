@@ -1,6 +1,6 @@
 package io.rotamq.replication;
 
-import io.rotamq.core.registry.RecordFields;
+import io.rotamq.core.cluster.registry.RecordFields;
 import io.rotamq.replication.placement.ClusterIdentity;
 import io.rotamq.replication.placement.GroupName;
 import io.rotamq.replication.placement.RecordSet;

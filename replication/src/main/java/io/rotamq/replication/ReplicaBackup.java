@@ -1,6 +1,6 @@
 package io.rotamq.replication;
 
-import io.rotamq.core.registry.RecordFields;
+import io.rotamq.core.cluster.registry.RecordFields;
 import io.rotamq.replication.placement.GroupName;
 import io.rotamq.replication.placement.GroupRecord;
 import io.rotamq.replication.placement.PeerRecord;

@@ -1,8 +1,8 @@
 package io.rotamq.replication;
 
+import io.rotamq.core.cluster.replica.NodeStores;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
-import io.rotamq.core.replica.NodeStores;
 import io.rotamq.replication.placement.ClusterIdentity;
 import io.rotamq.replication.placement.GroupName;
 import io.rotamq.replication.placement.GroupRecord;

@@ -1,8 +1,8 @@
 package io.rotamq.replication;
 
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.replica.NodeStores;
-import io.rotamq.core.replica.Slots;
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.cluster.replica.NodeStores;
+import io.rotamq.core.cluster.replica.Slots;
 import io.rotamq.replication.placement.ClusterConflict;
 import io.rotamq.replication.placement.ClusterRecords;
 import io.rotamq.replication.placement.GroupName;

@@ -3,7 +3,7 @@ package io.rotamq.replication;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rotamq.core.registry.RecordFields;
+import io.rotamq.core.cluster.registry.RecordFields;
 import io.rotamq.replication.placement.ClusterIdentity;
 import io.rotamq.replication.placement.GroupName;
 import io.rotamq.storage.Backup;

@@ -14,7 +14,7 @@ import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Ports;
 import io.rotamq.core.port.Store;
-import io.rotamq.core.presence.PresenceSweeper;
+import io.rotamq.core.session.presence.PresenceSweeper;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.server.admin.AdminServer;
 import io.rotamq.server.admission.Admission;

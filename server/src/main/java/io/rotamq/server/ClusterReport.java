@@ -11,7 +11,7 @@ import io.rotamq.cluster.supervisor.SupervisorStatus;
 import io.rotamq.core.Node;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterSnapshot;
-import io.rotamq.core.registry.Registry;
+import io.rotamq.core.cluster.registry.Registry;
 import io.rotamq.replication.Replication;
 import io.rotamq.replication.ReplicationStatus;
 import io.rotamq.server.folder.NodeServices;

@@ -1,8 +1,8 @@
 package io.rotamq.server;
 
 import io.rotamq.cluster.EtcdRegistry;
-import io.rotamq.core.registry.NodeRecord;
-import io.rotamq.core.registry.RegistryKey;
+import io.rotamq.core.cluster.registry.NodeRecord;
+import io.rotamq.core.cluster.registry.RegistryKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

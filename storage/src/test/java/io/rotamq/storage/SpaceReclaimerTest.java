@@ -3,10 +3,10 @@ package io.rotamq.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.core.durable.PageRecord;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.Store;
+import io.rotamq.core.store.PageRecord;
 import io.rotamq.storage.cold.Blocking;
 import io.rotamq.storage.cold.LogTransfer;
 import io.rotamq.storage.integrity.DurableFiles;

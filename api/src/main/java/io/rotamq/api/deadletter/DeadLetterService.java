@@ -1,12 +1,12 @@
 package io.rotamq.api.deadletter;
 
 import io.rotamq.api.BlockingCall;
-import io.rotamq.core.deadletter.DeadLetterStore;
+import io.rotamq.core.job.deadletter.DeadLetterStore;
+import io.rotamq.core.job.deadletter.queue.DeadLetterReply;
+import io.rotamq.core.job.deadletter.queue.DeadLetterRequest;
+import io.rotamq.core.job.deadletter.queue.DeadLetterRequest.Action;
+import io.rotamq.core.job.deadletter.queue.StoredDeadLetter;
 import io.rotamq.core.stream.Streams;
-import io.rotamq.core.stream.deadletter.DeadLetterReply;
-import io.rotamq.core.stream.deadletter.DeadLetterRequest;
-import io.rotamq.core.stream.deadletter.DeadLetterRequest.Action;
-import io.rotamq.core.stream.deadletter.StoredDeadLetter;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.GroupDefinition;

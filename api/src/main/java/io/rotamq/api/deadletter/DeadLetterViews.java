@@ -2,10 +2,10 @@ package io.rotamq.api.deadletter;
 
 import io.rotamq.api.MessageViews;
 import io.rotamq.api.deadletter.DeadLetterService.Letter;
-import io.rotamq.core.retry.FailedAttempt;
-import io.rotamq.core.stream.deadletter.DeadLetterCause;
-import io.rotamq.core.stream.deadletter.StoredDeadLetter;
-import io.rotamq.core.stream.dispatch.DeadLetters;
+import io.rotamq.core.durablegroup.DeadLetters;
+import io.rotamq.core.job.deadletter.queue.DeadLetterCause;
+import io.rotamq.core.job.deadletter.queue.StoredDeadLetter;
+import io.rotamq.core.job.retry.FailedAttempt;
 import io.rotamq.core.stream.model.Catalog;
 import java.time.Instant;
 import java.util.LinkedHashMap;

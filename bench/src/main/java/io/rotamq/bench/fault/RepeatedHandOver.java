@@ -1,7 +1,7 @@
 package io.rotamq.bench.fault;
 
 import io.rotamq.bench.process.Node;
-import io.rotamq.core.registry.RendezvousHash;
+import io.rotamq.core.cluster.registry.RendezvousHash;
 import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.rotamq.bridge.local;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.config.bridge.TopicMapping;
-import io.rotamq.core.access.BridgeSessions;
+import io.rotamq.core.connection.access.BridgeSessions;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.net.URLDecoder;

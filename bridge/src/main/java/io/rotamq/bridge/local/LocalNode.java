@@ -1,19 +1,19 @@
 package io.rotamq.bridge.local;
 
 import io.rotamq.core.Node;
-import io.rotamq.core.access.BridgeSessions;
 import io.rotamq.core.admin.Outcome;
 import io.rotamq.core.admin.ShardAdmin;
-import io.rotamq.core.choice.JoinTerms;
-import io.rotamq.core.durable.SessionRecord.MigrationState;
-import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.connection.access.BridgeSessions;
+import io.rotamq.core.plaingroup.choice.JoinTerms;
+import io.rotamq.core.plaingroup.strategy.Grant;
+import io.rotamq.core.plaingroup.strategy.KeyFilter;
+import io.rotamq.core.plaingroup.strategy.Message;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.SubscribeResult;
 import io.rotamq.core.session.Subscription;
-import io.rotamq.core.strategy.Grant;
-import io.rotamq.core.strategy.KeyFilter;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.session.lifecycle.SessionEntry;
+import io.rotamq.core.store.SessionRecord.MigrationState;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.SubscribeRequest;
 import io.rotamq.mqtt.topic.SubscriptionFilter;

@@ -6,7 +6,7 @@ import io.rotamq.bridge.relay.Transfer;
 import io.rotamq.config.bridge.BridgeDefinition;
 import io.rotamq.config.bridge.TopicMapping;
 import io.rotamq.core.Shard;
-import io.rotamq.core.access.BridgeSessions;
+import io.rotamq.core.connection.access.BridgeSessions;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.ConnackProperties;
 import io.rotamq.mqtt.Connect;

@@ -1,6 +1,6 @@
 package io.rotamq.bridge.relay;
 
-import io.rotamq.core.strategy.Rendezvous;
+import io.rotamq.core.plaingroup.strategy.Rendezvous;
 import io.rotamq.mqtt.Publish;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

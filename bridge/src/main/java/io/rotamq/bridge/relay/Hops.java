@@ -2,7 +2,7 @@ package io.rotamq.bridge.relay;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.core.strategy.Rendezvous;
+import io.rotamq.core.plaingroup.strategy.Rendezvous;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.ByteBuffer;

@@ -7,7 +7,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.rotamq.cluster.etcd.EtcdOptions.Endpoint;
 import io.rotamq.cluster.tls.ReloadingSslContext;
-import io.rotamq.core.registry.Registry;
+import io.rotamq.core.cluster.registry.Registry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -2,7 +2,7 @@ package io.rotamq.cluster.etcd;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
-import io.rotamq.core.registry.Registry.Entry;
+import io.rotamq.core.cluster.registry.Registry.Entry;
 
 /**
  * Maps registry keys to etcd keys under the cluster's prefix. The prefix also holds one

@@ -9,7 +9,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.rotamq.cluster.etcd.EtcdOptions.Endpoint;
-import io.rotamq.core.registry.Registry.Entry;
+import io.rotamq.core.cluster.registry.Registry.Entry;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

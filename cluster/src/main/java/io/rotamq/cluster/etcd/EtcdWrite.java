@@ -9,9 +9,9 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.ResponseOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.Registry.Answer;
-import io.rotamq.core.registry.Registry.Write;
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.cluster.registry.Registry.Answer;
+import io.rotamq.core.cluster.registry.Registry.Write;
 import java.util.List;
 
 /**

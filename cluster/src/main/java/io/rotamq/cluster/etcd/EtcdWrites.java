@@ -4,7 +4,7 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.Status;
 import io.rotamq.cluster.etcd.EtcdWrite.Result;
-import io.rotamq.core.registry.Registry.Entry;
+import io.rotamq.core.cluster.registry.Registry.Entry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

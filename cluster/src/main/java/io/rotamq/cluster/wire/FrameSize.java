@@ -1,8 +1,8 @@
 package io.rotamq.cluster.wire;
 
-import io.rotamq.core.durable.SnapshotItems;
-import io.rotamq.core.link.ForwardedMessage;
-import io.rotamq.core.link.Frame;
+import io.rotamq.core.cluster.link.ForwardedMessage;
+import io.rotamq.core.cluster.link.Frame;
+import io.rotamq.core.store.SnapshotItems;
 import io.rotamq.mqtt.Publish;
 import java.util.List;
 

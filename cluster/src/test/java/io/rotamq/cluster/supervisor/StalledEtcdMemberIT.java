@@ -6,7 +6,7 @@ import io.rotamq.cluster.EtcdRegistry;
 import io.rotamq.cluster.EtcdSettings;
 import io.rotamq.core.cluster.Outcome;
 import io.rotamq.core.cluster.Replica;
-import io.rotamq.core.registry.Registry.Write;
+import io.rotamq.core.cluster.registry.Registry.Write;
 import io.rotamq.formats.address.Peer;
 import io.rotamq.testkit.process.SlowDisk;
 import java.io.File;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.core.cluster.Frames;
-import io.rotamq.core.link.Frame;
+import io.rotamq.core.cluster.link.Frame;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;

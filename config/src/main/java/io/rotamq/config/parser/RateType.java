@@ -1,6 +1,6 @@
 package io.rotamq.config.parser;
 
-import io.rotamq.core.ratelimit.Rate;
+import io.rotamq.core.connection.ratelimit.Rate;
 import io.rotamq.formats.Numbers;
 import io.rotamq.formats.text.Tokens;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.rotamq.config.parser;
 
 import io.rotamq.config.parser.ValueType.InvalidValue;
-import io.rotamq.core.choice.RoutingKeyText;
+import io.rotamq.core.plaingroup.choice.RoutingKeyText;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.formats.text.Tokens;
 import java.nio.file.Path;

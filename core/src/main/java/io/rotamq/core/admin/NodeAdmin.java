@@ -1,11 +1,11 @@
 package io.rotamq.core.admin;
 
-import io.rotamq.core.lifecycle.SessionDirectory;
+import io.rotamq.core.plaingroup.strategy.Message;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.SharingPermission;
-import io.rotamq.core.retained.RetainedStore;
-import io.rotamq.core.route.Routes;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.publish.retained.RetainedStore;
+import io.rotamq.core.publish.route.Routes;
+import io.rotamq.core.session.lifecycle.SessionDirectory;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;

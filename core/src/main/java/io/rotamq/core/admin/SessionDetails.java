@@ -1,16 +1,16 @@
 package io.rotamq.core.admin;
 
-import io.rotamq.core.client.Disconnection;
-import io.rotamq.core.client.Traffic;
-import io.rotamq.core.job.UnsettledJob;
-import io.rotamq.core.lifecycle.AttachedClient;
-import io.rotamq.core.lifecycle.SessionEntry;
-import io.rotamq.core.paging.PagedUsage;
-import io.rotamq.core.paging.QueueLimit;
+import io.rotamq.core.connection.client.Disconnection;
+import io.rotamq.core.connection.client.Traffic;
+import io.rotamq.core.connection.ratelimit.RateStatus;
+import io.rotamq.core.memory.paging.PagedUsage;
+import io.rotamq.core.memory.paging.QueueLimit;
+import io.rotamq.core.plaingroup.strategy.Grant;
 import io.rotamq.core.port.Identity;
-import io.rotamq.core.ratelimit.RateStatus;
 import io.rotamq.core.session.Subscription;
-import io.rotamq.core.strategy.Grant;
+import io.rotamq.core.session.lifecycle.AttachedClient;
+import io.rotamq.core.session.lifecycle.SessionEntry;
+import io.rotamq.core.worker.UnsettledJob;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.rotamq.core.admin;
 
-import io.rotamq.core.client.Disconnection;
-import io.rotamq.core.lifecycle.AttachedClient;
-import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.connection.client.Disconnection;
+import io.rotamq.core.plaingroup.strategy.ConnectionDetails;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.strategy.ConnectionDetails;
+import io.rotamq.core.session.lifecycle.AttachedClient;
+import io.rotamq.core.session.lifecycle.SessionEntry;
 import io.rotamq.mqtt.ProtocolVersion;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.rotamq.core.admin;
 
-import io.rotamq.core.lifecycle.AttachedClient;
-import io.rotamq.core.lifecycle.SessionEntry;
-import io.rotamq.core.lifecycle.SessionLifecycle;
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.Session;
+import io.rotamq.core.session.lifecycle.AttachedClient;
+import io.rotamq.core.session.lifecycle.SessionEntry;
+import io.rotamq.core.session.lifecycle.SessionLifecycle;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.ArrayList;
 import java.util.List;

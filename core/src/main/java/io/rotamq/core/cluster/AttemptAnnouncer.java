@@ -1,10 +1,10 @@
 package io.rotamq.core.cluster;
 
+import io.rotamq.core.cluster.link.Channels;
 import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.cluster.membership.Peers;
-import io.rotamq.core.link.Channels;
-import io.rotamq.core.retry.FailureCounts;
-import io.rotamq.core.retry.FailureCounts.Attempts;
+import io.rotamq.core.job.retry.FailureCounts;
+import io.rotamq.core.job.retry.FailureCounts.Attempts;
 import java.nio.ByteBuffer;
 
 /**

@@ -1,8 +1,8 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.link.Link;
-import io.rotamq.core.registry.NodeRecord;
-import io.rotamq.core.registry.Registry;
+import io.rotamq.core.cluster.link.Link;
+import io.rotamq.core.cluster.registry.NodeRecord;
+import io.rotamq.core.cluster.registry.Registry;
 
 /**
  * The identity of a cluster node, and its ports to the registry and to its peers.

@@ -1,6 +1,6 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.registry.NodeRecord;
+import io.rotamq.core.cluster.registry.NodeRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

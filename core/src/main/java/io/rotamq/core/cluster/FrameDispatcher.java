@@ -1,18 +1,18 @@
 package io.rotamq.core.cluster;
 
+import io.rotamq.core.cluster.link.DuplicateFilter;
+import io.rotamq.core.cluster.link.ForwardedMessage;
+import io.rotamq.core.cluster.link.Frame;
+import io.rotamq.core.cluster.link.Frame.Verdict;
+import io.rotamq.core.cluster.link.Link;
+import io.rotamq.core.cluster.link.RequestIds;
 import io.rotamq.core.cluster.membership.LocalNode;
 import io.rotamq.core.cluster.membership.MembershipIndex;
 import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.cluster.membership.RemoteRoutes;
 import io.rotamq.core.cluster.ownership.KeyQueueOwnership;
-import io.rotamq.core.link.DuplicateFilter;
-import io.rotamq.core.link.ForwardedMessage;
-import io.rotamq.core.link.Frame;
-import io.rotamq.core.link.Frame.Verdict;
-import io.rotamq.core.link.Link;
-import io.rotamq.core.link.RequestIds;
-import io.rotamq.core.retained.RetainedReplication;
-import io.rotamq.core.share.Group;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.publish.retained.RetainedReplication;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;

@@ -1,6 +1,6 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.registry.Registry;
+import io.rotamq.core.cluster.registry.Registry;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.rotamq.core.cluster;
 
+import io.rotamq.core.cluster.link.Channels;
+import io.rotamq.core.cluster.link.Link;
 import io.rotamq.core.cluster.membership.LocalNode;
 import io.rotamq.core.cluster.membership.Membership;
 import io.rotamq.core.cluster.membership.Peer;
-import io.rotamq.core.link.Channels;
-import io.rotamq.core.link.Link;
-import io.rotamq.core.registry.NodeRecord;
+import io.rotamq.core.cluster.registry.NodeRecord;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,15 +1,15 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.choice.JoinTerms;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.membership.Membership;
 import io.rotamq.core.connection.GroupAdmission.Accepted;
 import io.rotamq.core.connection.GroupAdmission.JoinRequest;
 import io.rotamq.core.connection.GroupAdmission.Refused;
-import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.loop.Timers.Timer;
+import io.rotamq.core.plaingroup.Worker;
+import io.rotamq.core.plaingroup.choice.JoinTerms;
+import io.rotamq.core.port.loop.EventLoop;
+import io.rotamq.core.port.loop.Timers.Timer;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.share.Worker;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.access.AccessRequest;
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.connection.access.AccessRequest;
+import io.rotamq.core.connection.ratelimit.RateLimit;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Authorizer.Answer;
 import io.rotamq.core.port.Authorizer.Decision;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Identity;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.publish.TopicPermissions;
-import io.rotamq.core.ratelimit.RateLimit;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
 import io.rotamq.core.stream.delay.DelayedTopic;

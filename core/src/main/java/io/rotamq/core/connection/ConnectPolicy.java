@@ -1,18 +1,18 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.access.BridgeSessions;
-import io.rotamq.core.job.ConnectionJobs;
-import io.rotamq.core.job.ConnectionLease;
-import io.rotamq.core.lifecycle.ClusterSessions;
-import io.rotamq.core.lifecycle.ReplaceableSessions;
-import io.rotamq.core.lifecycle.SessionLifecycle;
+import io.rotamq.core.connection.access.BridgeSessions;
+import io.rotamq.core.plaingroup.strategy.WorkerCapacity;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.publish.ControlCharacterPolicy;
-import io.rotamq.core.route.Routes;
+import io.rotamq.core.publish.route.Routes;
 import io.rotamq.core.session.ClientLimits;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.strategy.WorkerCapacity;
-import io.rotamq.core.stream.progress.PartitionProgress;
+import io.rotamq.core.session.lifecycle.ClusterSessions;
+import io.rotamq.core.session.lifecycle.ReplaceableSessions;
+import io.rotamq.core.session.lifecycle.SessionLifecycle;
+import io.rotamq.core.worker.ConnectionJobs;
+import io.rotamq.core.worker.ConnectionLease;
+import io.rotamq.core.worker.progress.PartitionProgress;
 import io.rotamq.mqtt.Auth;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.ConnackProperties;

@@ -1,13 +1,13 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.client.DisconnectReason;
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.connection.client.DisconnectReason;
 import io.rotamq.core.port.Authenticator.Result.Refused;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.LoginRemedy;
 import io.rotamq.core.port.Operation;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.mqtt.BadConnectException;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.ConnackProperties;

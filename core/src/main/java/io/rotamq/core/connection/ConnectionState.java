@@ -1,12 +1,12 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.plaingroup.Worker;
+import io.rotamq.core.plaingroup.strategy.Publisher;
 import io.rotamq.core.port.Identity;
-import io.rotamq.core.presence.PresentConnection;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
-import io.rotamq.core.share.Worker;
-import io.rotamq.core.strategy.Publisher;
+import io.rotamq.core.session.lifecycle.SessionEntry;
+import io.rotamq.core.session.presence.PresentConnection;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ProtocolVersion;
 import io.rotamq.mqtt.Will;

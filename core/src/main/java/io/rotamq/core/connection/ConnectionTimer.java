@@ -1,11 +1,11 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.access.PeerCertificate;
-import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.loop.Timers.Timer;
+import io.rotamq.core.connection.access.PeerCertificate;
 import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Identity;
+import io.rotamq.core.port.loop.EventLoop;
+import io.rotamq.core.port.loop.Timers.Timer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

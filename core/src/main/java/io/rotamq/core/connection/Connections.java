@@ -1,13 +1,13 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.lifecycle.SessionLifecycle;
-import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Identity;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.publish.PublishPipeline;
 import io.rotamq.core.publish.ThrottledPublishers;
+import io.rotamq.core.session.lifecycle.SessionLifecycle;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.rotamq.core.connection;
 
 import io.rotamq.core.cluster.Cluster;
-import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.loop.Timers.Timer;
 import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.loop.EventLoop;
+import io.rotamq.core.port.loop.Timers.Timer;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

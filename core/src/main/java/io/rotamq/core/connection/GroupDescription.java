@@ -1,15 +1,15 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.choice.RoutingKeyText;
-import io.rotamq.core.job.LeaseRules;
+import io.rotamq.core.plaingroup.choice.RoutingKeyText;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.core.route.Routes;
+import io.rotamq.core.publish.route.Routes;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.worker.LeaseRules;
 import io.rotamq.mqtt.Subscribe;
 import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.topic.SubscriptionFilter;

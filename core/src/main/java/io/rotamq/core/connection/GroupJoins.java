@@ -1,21 +1,21 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.choice.ChoiceRequest;
 import io.rotamq.core.connection.GroupAdmission.Accepted;
 import io.rotamq.core.connection.GroupAdmission.Decision;
 import io.rotamq.core.connection.GroupAdmission.JoinRequest;
 import io.rotamq.core.connection.GroupAdmission.Kind;
 import io.rotamq.core.connection.GroupAdmission.Refused;
 import io.rotamq.core.connection.SubscribeHandler.Answer;
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.plaingroup.Worker;
+import io.rotamq.core.plaingroup.choice.ChoiceRequest;
+import io.rotamq.core.plaingroup.strategy.KeyFilter;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.SubscribeResult;
 import io.rotamq.core.session.Subscription;
-import io.rotamq.core.share.Worker;
-import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.stream.StreamSubscribe;
 import io.rotamq.core.stream.StreamSubscribe.Admission;
-import io.rotamq.core.stream.progress.PartitionProgress;
+import io.rotamq.core.worker.progress.PartitionProgress;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Subscribe;
 import io.rotamq.mqtt.UserProperty;

@@ -1,9 +1,9 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.access.AccessRequest;
+import io.rotamq.core.connection.access.AccessRequest;
+import io.rotamq.core.job.retry.ErrorText;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.Operation;
-import io.rotamq.core.retry.ErrorText;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.GateFigure;

@@ -1,6 +1,6 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.client.Traffic;
+import io.rotamq.core.connection.client.Traffic;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.Subscribe;

@@ -2,15 +2,15 @@ package io.rotamq.core.connection;
 
 import static java.util.Objects.requireNonNull;
 
-import io.rotamq.core.access.AccessRequest;
-import io.rotamq.core.client.Traffic;
 import io.rotamq.core.connection.HeldPackets.Stage;
-import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.loop.Timers.Timer;
+import io.rotamq.core.connection.access.AccessRequest;
+import io.rotamq.core.connection.client.Traffic;
+import io.rotamq.core.connection.ratelimit.RateLimit;
+import io.rotamq.core.connection.ratelimit.RateStatus;
+import io.rotamq.core.connection.ratelimit.SpentRates;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.ratelimit.RateLimit;
-import io.rotamq.core.ratelimit.RateStatus;
-import io.rotamq.core.ratelimit.SpentRates;
+import io.rotamq.core.port.loop.EventLoop;
+import io.rotamq.core.port.loop.Timers.Timer;
 import io.rotamq.mqtt.Disconnect;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.Pingresp;

@@ -1,10 +1,10 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.Operation;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.mqtt.Auth;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ConnectProperties;

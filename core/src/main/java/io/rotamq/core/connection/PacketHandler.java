@@ -1,10 +1,10 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.job.ConnectionJobs;
-import io.rotamq.core.job.JobResult;
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.SourceDeliveries;
+import io.rotamq.core.worker.ConnectionJobs;
+import io.rotamq.core.worker.JobResult;
 import io.rotamq.mqtt.Auth;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.Disconnect;

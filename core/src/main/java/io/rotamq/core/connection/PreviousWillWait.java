@@ -1,7 +1,7 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.lifecycle.ClusterSessions;
-import io.rotamq.core.lifecycle.SessionEntry;
+import io.rotamq.core.session.lifecycle.ClusterSessions;
+import io.rotamq.core.session.lifecycle.SessionEntry;
 import io.rotamq.mqtt.ReasonCode;
 
 /**

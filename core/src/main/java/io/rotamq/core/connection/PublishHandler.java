@@ -1,12 +1,12 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.access.LoginMethod;
-import io.rotamq.core.job.ConnectionJobs;
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.connection.access.LoginMethod;
+import io.rotamq.core.plaingroup.Backpressure;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.Operation;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.publish.AckQueue;
 import io.rotamq.core.publish.ControlCharacterPolicy;
 import io.rotamq.core.publish.PendingCommit;
@@ -18,8 +18,8 @@ import io.rotamq.core.publish.SessionCommits;
 import io.rotamq.core.publish.ThrottledPublishers;
 import io.rotamq.core.publish.TopicPermissions;
 import io.rotamq.core.session.SourceDeliveries;
-import io.rotamq.core.share.Backpressure;
 import io.rotamq.core.stream.delay.DelayedTopic;
+import io.rotamq.core.worker.ConnectionJobs;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.Puback;

@@ -1,15 +1,15 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.loop.Timers.Timer;
+import io.rotamq.core.connection.ratelimit.Rate;
+import io.rotamq.core.connection.ratelimit.RateLimit;
+import io.rotamq.core.connection.ratelimit.RateStatus;
+import io.rotamq.core.connection.ratelimit.SpentRates;
+import io.rotamq.core.connection.ratelimit.TokenBucket;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Identity;
-import io.rotamq.core.ratelimit.Rate;
-import io.rotamq.core.ratelimit.RateLimit;
-import io.rotamq.core.ratelimit.RateStatus;
-import io.rotamq.core.ratelimit.SpentRates;
-import io.rotamq.core.ratelimit.TokenBucket;
+import io.rotamq.core.port.loop.EventLoop;
+import io.rotamq.core.port.loop.Timers.Timer;
 import io.rotamq.mqtt.Publish;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.CoreSettings;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.publish.ControlCharacterPolicy;
-import io.rotamq.core.route.Routes;
+import io.rotamq.core.publish.route.Routes;
 import io.rotamq.core.session.Session;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Subscribe;

@@ -1,20 +1,20 @@
 package io.rotamq.core.connection;
 
-import io.rotamq.core.access.AccessRequest;
-import io.rotamq.core.choice.JoinTerms;
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.connection.SubscribeChecks.Grantable;
 import io.rotamq.core.connection.SubscribeChecks.Granted;
 import io.rotamq.core.connection.SubscribeChecks.Refused;
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.connection.access.AccessRequest;
+import io.rotamq.core.plaingroup.choice.JoinTerms;
+import io.rotamq.core.plaingroup.strategy.KeyFilter;
 import io.rotamq.core.port.Operation;
-import io.rotamq.core.retained.RetainedStore;
-import io.rotamq.core.route.Routes;
+import io.rotamq.core.port.loop.EventLoop;
+import io.rotamq.core.publish.retained.RetainedStore;
+import io.rotamq.core.publish.route.Routes;
 import io.rotamq.core.session.AckHandler;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.SubscribeResult;
 import io.rotamq.core.session.Subscription;
-import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.stream.StreamSubscribe;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.mqtt.Details;

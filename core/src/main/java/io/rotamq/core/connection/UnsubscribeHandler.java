@@ -1,7 +1,7 @@
 package io.rotamq.core.connection;
 
 import io.rotamq.core.cluster.Cluster;
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.session.Session;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.ReasonCode;

@@ -1,6 +1,7 @@
 /**
- * The jobs of durable groups on their worker's connection: deadlines, explicit settlement, and the
- * choice of the job that a failure is charged to.
+ * What becomes of a job that does not succeed at once: its retries ({@code retry}), what its group
+ * remembers of them ({@code failure}), an operator's requests about it ({@code request}), and its
+ * dead letter ({@code deadletter}).
  */
 @NullMarked
 package io.rotamq.core.job;

@@ -1,6 +1,6 @@
 package io.rotamq.core.memory;
 
-import io.rotamq.core.budget.MemoryBudget;
+import io.rotamq.core.memory.budget.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,9 +1,9 @@
 package io.rotamq.core.memory;
 
-import io.rotamq.core.lifecycle.SessionEntry;
-import io.rotamq.core.lifecycle.SessionLifecycle;
-import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.share.GroupOwner;
+import io.rotamq.core.plaingroup.GroupOwner;
+import io.rotamq.core.port.loop.EventLoop;
+import io.rotamq.core.session.lifecycle.SessionEntry;
+import io.rotamq.core.session.lifecycle.SessionLifecycle;
 import java.util.function.LongConsumer;
 
 /** Gives the memory reclaimer access to the backlogs and sessions of one shard. */

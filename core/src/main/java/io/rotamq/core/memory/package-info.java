@@ -1,4 +1,8 @@
-/** Frees message memory by evicting from the largest backlogs and session queues of a node. */
+/**
+ * Frees message memory by evicting from the largest backlogs and session queues of a node.
+ *
+ * <p>Beneath it are the limits ({@code budget}), and the queues that move to disk ({@code paging}).
+ */
 @NullMarked
 package io.rotamq.core.memory;
 

@@ -1,6 +1,6 @@
 package io.rotamq.core.port;
 
-import io.rotamq.core.access.LoginGrant;
+import io.rotamq.core.connection.access.LoginGrant;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ReasonCode;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.rotamq.core.port;
 
-import io.rotamq.core.access.AccessRequest;
-import io.rotamq.core.ratelimit.RateLimit;
+import io.rotamq.core.connection.access.AccessRequest;
+import io.rotamq.core.connection.ratelimit.RateLimit;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;

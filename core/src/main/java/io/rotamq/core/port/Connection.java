@@ -1,6 +1,6 @@
 package io.rotamq.core.port;
 
-import io.rotamq.core.client.Traffic;
+import io.rotamq.core.connection.client.Traffic;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Packet;

@@ -1,6 +1,6 @@
 package io.rotamq.core.port;
 
-import io.rotamq.core.access.PeerCertificate;
+import io.rotamq.core.connection.access.PeerCertificate;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,8 @@
 package io.rotamq.core.port;
 
-import io.rotamq.core.access.BridgeSessions;
-import io.rotamq.core.access.LoginGrant;
-import io.rotamq.core.access.LoginMethod;
+import io.rotamq.core.connection.access.BridgeSessions;
+import io.rotamq.core.connection.access.LoginGrant;
+import io.rotamq.core.connection.access.LoginMethod;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.BiConsumer;

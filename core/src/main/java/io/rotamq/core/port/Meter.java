@@ -1,11 +1,11 @@
 package io.rotamq.core.port;
 
-import io.rotamq.core.latency.LatencyRecorder;
+import io.rotamq.core.admin.latency.LatencyRecorder;
+import io.rotamq.core.admin.trace.EventBuilder;
+import io.rotamq.core.admin.trace.TraceEvent;
+import io.rotamq.core.admin.trace.TracedMessage;
+import io.rotamq.core.admin.trace.Tracer;
 import io.rotamq.core.port.GroupSettings.StrategyName;
-import io.rotamq.core.trace.EventBuilder;
-import io.rotamq.core.trace.TraceEvent;
-import io.rotamq.core.trace.TracedMessage;
-import io.rotamq.core.trace.Tracer;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.Arrays;

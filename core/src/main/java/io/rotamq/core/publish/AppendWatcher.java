@@ -1,7 +1,7 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.route.Routes;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.plaingroup.strategy.Message;
+import io.rotamq.core.publish.route.Routes;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.log.AppendListener;
 import org.jspecify.annotations.Nullable;

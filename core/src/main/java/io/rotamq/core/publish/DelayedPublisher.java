@@ -1,9 +1,9 @@
 package io.rotamq.core.publish;
 
+import io.rotamq.core.plaingroup.strategy.Message;
+import io.rotamq.core.plaingroup.strategy.Publisher;
 import io.rotamq.core.publish.PublishResult.Accepted;
 import io.rotamq.core.publish.PublishResult.Refused;
-import io.rotamq.core.strategy.Message;
-import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.stream.delay.DelayedId;
 import io.rotamq.core.stream.delay.DelayedMessage;
 import io.rotamq.core.stream.delay.DelayedSink;

@@ -1,10 +1,10 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.plaingroup.strategy.Publisher;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.publish.PublishResult.Refused;
-import io.rotamq.core.strategy.Publisher;
 import io.rotamq.core.stream.DelayedStore;
 import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedTopic;

@@ -1,9 +1,9 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.index.TopicCache;
-import io.rotamq.core.route.Routes;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.source.GroupSources;
+import io.rotamq.core.durablegroup.source.GroupSources;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.publish.index.TopicCache;
+import io.rotamq.core.publish.route.Routes;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.Arrays;
 

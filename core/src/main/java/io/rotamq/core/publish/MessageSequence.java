@@ -1,8 +1,8 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.link.MessageIds;
-import io.rotamq.core.strategy.Message;
-import io.rotamq.core.strategy.Publisher;
+import io.rotamq.core.cluster.link.MessageIds;
+import io.rotamq.core.plaingroup.strategy.Message;
+import io.rotamq.core.plaingroup.strategy.Publisher;
 import io.rotamq.mqtt.Publish;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.durable.Journal;
-import io.rotamq.core.durable.StoredMessage;
+import io.rotamq.core.plaingroup.MessageStore;
+import io.rotamq.core.plaingroup.strategy.Message;
 import io.rotamq.core.publish.PublishResult.Refused;
-import io.rotamq.core.share.MessageStore;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.store.Journal;
+import io.rotamq.core.store.StoredMessage;
 import io.rotamq.core.stream.log.AppendListener;
 import io.rotamq.core.stream.log.PublishAttempt;
 import io.rotamq.mqtt.Publish;

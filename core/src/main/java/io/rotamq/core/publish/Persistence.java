@@ -1,10 +1,10 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.retained.RetainedWriter;
-import io.rotamq.core.route.Routes;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.share.MessageStore;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.MessageStore;
+import io.rotamq.core.plaingroup.strategy.Message;
+import io.rotamq.core.publish.retained.RetainedWriter;
+import io.rotamq.core.publish.route.Routes;
 import org.jspecify.annotations.Nullable;
 
 /** Begins the writes of an admitted message. Owned by one shard. */

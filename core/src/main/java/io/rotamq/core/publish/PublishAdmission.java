@@ -1,14 +1,14 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.budget.MemoryBudget;
-import io.rotamq.core.loop.ShardStorage;
+import io.rotamq.core.job.retry.DeadLetter;
+import io.rotamq.core.memory.budget.MemoryBudget;
+import io.rotamq.core.plaingroup.Dispatcher;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.strategy.Message;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.loop.ShardStorage;
 import io.rotamq.core.publish.PublishResult.Refused;
-import io.rotamq.core.retry.DeadLetter;
-import io.rotamq.core.route.Routes;
-import io.rotamq.core.share.Dispatcher;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.publish.route.Routes;
 import io.rotamq.mqtt.topic.TopicName;
 import org.jspecify.annotations.Nullable;
 

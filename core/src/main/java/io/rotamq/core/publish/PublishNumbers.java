@@ -1,9 +1,9 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.durable.AnsweredPublishes;
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.plaingroup.strategy.Rendezvous;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.session.Session;
-import io.rotamq.core.strategy.Rendezvous;
+import io.rotamq.core.store.AnsweredPublishes;
 import io.rotamq.core.stream.log.PublishAttempt;
 import io.rotamq.mqtt.Publish;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.durable.StoredMessage;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.plaingroup.strategy.Message;
+import io.rotamq.core.store.StoredMessage;
 import io.rotamq.mqtt.topic.TopicName;
 
 /** How one shard's publish path reaches the other shards. */

@@ -1,8 +1,8 @@
 package io.rotamq.core.publish;
 
 import io.rotamq.core.cluster.forward.PendingRemoteAck;
+import io.rotamq.core.plaingroup.Backpressure;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.share.Backpressure;
 import io.rotamq.core.stream.delay.DelayedTopic;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.List;

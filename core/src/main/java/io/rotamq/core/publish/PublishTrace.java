@@ -1,12 +1,12 @@
 package io.rotamq.core.publish;
 
+import io.rotamq.core.admin.trace.TraceEvent.Field;
+import io.rotamq.core.admin.trace.TraceEvent.Step;
+import io.rotamq.core.admin.trace.Tracer;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.strategy.Message;
 import io.rotamq.core.publish.PublishResult.Refused;
-import io.rotamq.core.route.Routes;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.strategy.Message;
-import io.rotamq.core.trace.TraceEvent.Field;
-import io.rotamq.core.trace.TraceEvent.Step;
-import io.rotamq.core.trace.Tracer;
+import io.rotamq.core.publish.route.Routes;
 import io.rotamq.mqtt.Publish;
 import java.util.Arrays;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.route.Routes;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.job.failure.JobId;
+import io.rotamq.core.plaingroup.strategy.Message;
+import io.rotamq.core.publish.route.Routes;
 import io.rotamq.core.stream.Stream;
-import io.rotamq.core.stream.failure.JobId;
 import io.rotamq.core.stream.log.AppendListener;
 import io.rotamq.core.stream.model.Placement;
 import io.rotamq.mqtt.topic.SubscriptionFilter;

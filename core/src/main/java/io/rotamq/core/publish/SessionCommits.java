@@ -1,6 +1,6 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.session.Session;
 import java.util.ArrayDeque;
 import java.util.Deque;

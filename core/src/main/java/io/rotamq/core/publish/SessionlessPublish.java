@@ -1,13 +1,13 @@
 package io.rotamq.core.publish;
 
+import io.rotamq.core.plaingroup.Backpressure;
+import io.rotamq.core.plaingroup.strategy.Publisher;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.port.Operation;
 import io.rotamq.core.publish.PublishResult.Accepted;
 import io.rotamq.core.publish.PublishResult.Refused;
-import io.rotamq.core.share.Backpressure;
-import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Puback;
 import io.rotamq.mqtt.Publish;

@@ -1,6 +1,6 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.strategy.Publisher;
+import io.rotamq.core.plaingroup.strategy.Publisher;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.share.Backpressure;
+import io.rotamq.core.plaingroup.Backpressure;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.Set;

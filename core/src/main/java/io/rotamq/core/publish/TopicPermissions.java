@@ -1,6 +1,6 @@
 package io.rotamq.core.publish;
 
-import io.rotamq.core.access.BridgeSessions;
+import io.rotamq.core.connection.access.BridgeSessions;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.stream.delay.DelayedTopic;

@@ -1,14 +1,14 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.job.ExplicitDeliveries;
-import io.rotamq.core.job.JobResult;
-import io.rotamq.core.latency.Latency;
-import io.rotamq.core.latency.LatencyRecorder;
+import io.rotamq.core.admin.latency.Latency;
+import io.rotamq.core.admin.latency.LatencyRecorder;
+import io.rotamq.core.durablegroup.source.DeliveryListener;
+import io.rotamq.core.plaingroup.Worker;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.share.Worker;
-import io.rotamq.core.source.DeliveryListener;
+import io.rotamq.core.worker.ExplicitDeliveries;
+import io.rotamq.core.worker.JobResult;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Pubrel;
 import io.rotamq.mqtt.ReasonCode;

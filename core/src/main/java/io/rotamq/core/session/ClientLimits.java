@@ -1,7 +1,7 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.strategy.ConnectionDetails;
-import io.rotamq.core.strategy.WorkerCapacity;
+import io.rotamq.core.plaingroup.strategy.ConnectionDetails;
+import io.rotamq.core.plaingroup.strategy.WorkerCapacity;
 import org.jspecify.annotations.Nullable;
 
 /** What a client asked for in its CONNECT, as {@link ConnectionDetails} describes it. */

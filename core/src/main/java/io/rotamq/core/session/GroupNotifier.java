@@ -1,10 +1,10 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.job.ExplicitDeliveries;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.Worker;
 import io.rotamq.core.port.GroupOption;
-import io.rotamq.core.route.Routes;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Worker;
+import io.rotamq.core.publish.route.Routes;
+import io.rotamq.core.worker.ExplicitDeliveries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

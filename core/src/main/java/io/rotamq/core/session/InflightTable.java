@@ -1,6 +1,6 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.budget.MemoryBudget;
+import io.rotamq.core.memory.budget.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /**

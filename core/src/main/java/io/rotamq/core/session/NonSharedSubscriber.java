@@ -1,7 +1,7 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.strategy.Grant;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.plaingroup.strategy.Grant;
+import io.rotamq.core.plaingroup.strategy.Message;
 import org.jspecify.annotations.Nullable;
 
 /**

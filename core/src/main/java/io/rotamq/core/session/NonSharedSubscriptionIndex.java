@@ -1,14 +1,14 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.access.BridgeSessions;
-import io.rotamq.core.index.Ranks;
-import io.rotamq.core.index.TopicCache;
-import io.rotamq.core.index.TopicTrie;
+import io.rotamq.core.connection.access.BridgeSessions;
+import io.rotamq.core.plaingroup.strategy.Grant;
+import io.rotamq.core.plaingroup.strategy.Message;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.CoreSettings.Overlap;
-import io.rotamq.core.route.Routes;
-import io.rotamq.core.strategy.Grant;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.publish.index.Ranks;
+import io.rotamq.core.publish.index.TopicCache;
+import io.rotamq.core.publish.index.TopicTrie;
+import io.rotamq.core.publish.route.Routes;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;

@@ -1,18 +1,18 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.access.BridgeSessions;
-import io.rotamq.core.budget.MemoryBudget;
-import io.rotamq.core.durable.SessionRecord.MigrationState;
-import io.rotamq.core.paging.PageBudget;
-import io.rotamq.core.paging.Pager;
-import io.rotamq.core.paging.QueueLimit;
-import io.rotamq.core.paging.QueueLimit.Reason;
-import io.rotamq.core.paging.SpillPolicy;
+import io.rotamq.core.connection.access.BridgeSessions;
+import io.rotamq.core.memory.budget.MemoryBudget;
+import io.rotamq.core.memory.paging.PageBudget;
+import io.rotamq.core.memory.paging.Pager;
+import io.rotamq.core.memory.paging.QueueLimit;
+import io.rotamq.core.memory.paging.QueueLimit.Reason;
+import io.rotamq.core.memory.paging.SpillPolicy;
+import io.rotamq.core.plaingroup.strategy.Message;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.session.SessionChange.Disposition;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.store.SessionRecord.MigrationState;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

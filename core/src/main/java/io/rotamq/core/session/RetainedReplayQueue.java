@@ -1,14 +1,14 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.durable.ReplayRecord;
-import io.rotamq.core.durable.SessionSnapshot;
-import io.rotamq.core.flow.SendQuota;
-import io.rotamq.core.index.Replay;
+import io.rotamq.core.plaingroup.strategy.Grant;
+import io.rotamq.core.plaingroup.strategy.Message;
 import io.rotamq.core.port.Connection;
-import io.rotamq.core.retained.RetainedReplay;
+import io.rotamq.core.publish.index.Replay;
+import io.rotamq.core.publish.retained.RetainedReplay;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
-import io.rotamq.core.strategy.Grant;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.session.flow.SendQuota;
+import io.rotamq.core.store.ReplayRecord;
+import io.rotamq.core.store.SessionSnapshot;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayDeque;

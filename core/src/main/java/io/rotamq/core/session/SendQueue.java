@@ -1,13 +1,13 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.budget.MemoryBudget;
-import io.rotamq.core.durable.MessageRef;
-import io.rotamq.core.paging.ExpiryWatch;
+import io.rotamq.core.memory.budget.MemoryBudget;
+import io.rotamq.core.memory.paging.ExpiryWatch;
+import io.rotamq.core.plaingroup.KeyLock;
+import io.rotamq.core.plaingroup.Worker;
+import io.rotamq.core.plaingroup.strategy.Grant;
+import io.rotamq.core.plaingroup.strategy.Message;
 import io.rotamq.core.port.CoreSettings;
-import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Worker;
-import io.rotamq.core.strategy.Grant;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.store.MessageRef;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,11 +1,11 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.durable.AnsweredPublishes;
-import io.rotamq.core.durable.MessageRef;
-import io.rotamq.core.durable.SessionRecord;
-import io.rotamq.core.durable.SubscriptionRecord;
-import io.rotamq.core.retained.RetainedReplay;
+import io.rotamq.core.publish.retained.RetainedReplay;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
+import io.rotamq.core.store.AnsweredPublishes;
+import io.rotamq.core.store.MessageRef;
+import io.rotamq.core.store.SessionRecord;
+import io.rotamq.core.store.SubscriptionRecord;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.durable.MessageRef;
-import io.rotamq.core.durable.SessionRecord;
-import io.rotamq.core.durable.SessionRecord.MigrationState;
+import io.rotamq.core.plaingroup.strategy.Grant;
+import io.rotamq.core.plaingroup.strategy.KeyFilter;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
 import io.rotamq.core.session.SessionChange.Disposition;
-import io.rotamq.core.strategy.Grant;
-import io.rotamq.core.strategy.KeyFilter;
+import io.rotamq.core.store.MessageRef;
+import io.rotamq.core.store.SessionRecord;
+import io.rotamq.core.store.SessionRecord.MigrationState;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.SubscriptionFilter;

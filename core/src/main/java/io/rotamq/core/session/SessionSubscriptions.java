@@ -1,16 +1,16 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.budget.SessionMemory;
-import io.rotamq.core.durable.SubscriptionRecord;
+import io.rotamq.core.admin.trace.MatchedSubscription;
+import io.rotamq.core.memory.budget.SessionMemory;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.Worker;
+import io.rotamq.core.plaingroup.strategy.Grant;
+import io.rotamq.core.plaingroup.strategy.KeyFilter;
+import io.rotamq.core.plaingroup.strategy.Message;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Counter;
-import io.rotamq.core.route.Routes;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Worker;
-import io.rotamq.core.strategy.Grant;
-import io.rotamq.core.strategy.KeyFilter;
-import io.rotamq.core.strategy.Message;
-import io.rotamq.core.trace.MatchedSubscription;
+import io.rotamq.core.publish.route.Routes;
+import io.rotamq.core.store.SubscriptionRecord;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.Arrays;
 import java.util.Collection;

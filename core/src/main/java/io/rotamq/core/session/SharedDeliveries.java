@@ -1,13 +1,13 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.durable.MessageRef;
+import io.rotamq.core.plaingroup.KeyLock;
+import io.rotamq.core.plaingroup.Worker;
+import io.rotamq.core.plaingroup.strategy.DispatchAttempt;
+import io.rotamq.core.plaingroup.strategy.Grant;
+import io.rotamq.core.plaingroup.strategy.Message;
 import io.rotamq.core.port.Connection;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
-import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Worker;
-import io.rotamq.core.strategy.DispatchAttempt;
-import io.rotamq.core.strategy.Grant;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.store.MessageRef;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,10 +1,10 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.durable.SubscriptionRecord;
-import io.rotamq.core.index.Ranked;
-import io.rotamq.core.share.Worker;
-import io.rotamq.core.strategy.Grant;
-import io.rotamq.core.strategy.KeyFilter;
+import io.rotamq.core.plaingroup.Worker;
+import io.rotamq.core.plaingroup.strategy.Grant;
+import io.rotamq.core.plaingroup.strategy.KeyFilter;
+import io.rotamq.core.publish.index.Ranked;
+import io.rotamq.core.store.SubscriptionRecord;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import org.jspecify.annotations.Nullable;
 

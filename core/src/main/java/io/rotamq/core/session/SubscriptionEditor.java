@@ -1,15 +1,15 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.choice.JoinTerms;
-import io.rotamq.core.index.Replay;
-import io.rotamq.core.retained.RetainedReplay;
-import io.rotamq.core.route.Routes;
-import io.rotamq.core.share.DispatchFence;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Worker;
-import io.rotamq.core.strategy.Grant;
-import io.rotamq.core.strategy.KeyFilter;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.plaingroup.DispatchFence;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.Worker;
+import io.rotamq.core.plaingroup.choice.JoinTerms;
+import io.rotamq.core.plaingroup.strategy.Grant;
+import io.rotamq.core.plaingroup.strategy.KeyFilter;
+import io.rotamq.core.plaingroup.strategy.Message;
+import io.rotamq.core.publish.index.Replay;
+import io.rotamq.core.publish.retained.RetainedReplay;
+import io.rotamq.core.publish.route.Routes;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.SubscribeRequest;
 import io.rotamq.mqtt.topic.SubscriptionFilter;

@@ -1,6 +1,6 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.choice.RoutingKeyText;
+import io.rotamq.core.plaingroup.choice.RoutingKeyText;
 import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.GroupDefinition.Change;
 import io.rotamq.core.stream.model.GroupDefinition.Database;

@@ -1,9 +1,9 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.choice.ChoiceRequest;
-import io.rotamq.core.choice.RoutingKeyText;
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.plaingroup.choice.ChoiceRequest;
+import io.rotamq.core.plaingroup.choice.RoutingKeyText;
 import io.rotamq.core.port.GroupOptions;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;

@@ -1,6 +1,6 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.delay.DelayLimits;
 import io.rotamq.core.stream.delay.DelayedQueue;
 import io.rotamq.core.stream.delay.DelayedReply;

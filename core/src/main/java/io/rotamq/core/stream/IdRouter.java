@@ -1,6 +1,6 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.gate.IdQuery;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;

@@ -1,7 +1,7 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.stream.change.SourceStream;
+import io.rotamq.core.durablegroup.change.SourceStream;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;

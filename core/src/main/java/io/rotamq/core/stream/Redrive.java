@@ -1,15 +1,15 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.access.BridgeSessions;
-import io.rotamq.core.retry.DeadLetterSink;
-import io.rotamq.core.strategy.Message;
-import io.rotamq.core.strategy.Publisher;
-import io.rotamq.core.strategy.RoutingKeys;
-import io.rotamq.core.stream.deadletter.DeadLetterQueue;
-import io.rotamq.core.stream.deadletter.StoredDeadLetter;
-import io.rotamq.core.stream.dispatch.DeadLetters;
-import io.rotamq.core.stream.failure.JobId;
-import io.rotamq.core.stream.failure.RedrivenJob;
+import io.rotamq.core.connection.access.BridgeSessions;
+import io.rotamq.core.durablegroup.DeadLetters;
+import io.rotamq.core.job.deadletter.queue.DeadLetterQueue;
+import io.rotamq.core.job.deadletter.queue.StoredDeadLetter;
+import io.rotamq.core.job.failure.JobId;
+import io.rotamq.core.job.failure.RedrivenJob;
+import io.rotamq.core.job.retry.DeadLetterSink;
+import io.rotamq.core.plaingroup.strategy.Message;
+import io.rotamq.core.plaingroup.strategy.Publisher;
+import io.rotamq.core.plaingroup.strategy.RoutingKeys;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GroupDefinition;

@@ -1,13 +1,13 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.route.Routes;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.source.BacklogSink;
-import io.rotamq.core.strategy.Message;
-import io.rotamq.core.strategy.Rendezvous;
-import io.rotamq.core.strategy.RoutingKeys;
-import io.rotamq.core.stream.conversion.TargetStream;
+import io.rotamq.core.durablegroup.conversion.TargetStream;
+import io.rotamq.core.durablegroup.source.BacklogSink;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.strategy.Message;
+import io.rotamq.core.plaingroup.strategy.Rendezvous;
+import io.rotamq.core.plaingroup.strategy.RoutingKeys;
+import io.rotamq.core.port.loop.EventLoop;
+import io.rotamq.core.publish.route.Routes;
 import io.rotamq.core.stream.log.AppendListener;
 import io.rotamq.core.stream.log.Fingerprint;
 import io.rotamq.core.stream.log.PartitionWriter;

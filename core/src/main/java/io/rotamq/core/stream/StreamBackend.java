@@ -1,14 +1,16 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.stream.deadletter.DeadLetterReply;
-import io.rotamq.core.stream.deadletter.DeadLetterRequest;
+import io.rotamq.core.durablegroup.seek.SeekRequest;
+import io.rotamq.core.durablegroup.seek.SeekResult;
+import io.rotamq.core.job.deadletter.queue.DeadLetterReply;
+import io.rotamq.core.job.deadletter.queue.DeadLetterRequest;
+import io.rotamq.core.job.request.JobReply;
+import io.rotamq.core.job.request.JobRequest;
 import io.rotamq.core.stream.delay.DelayedReply;
 import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.gate.GapRequest;
 import io.rotamq.core.stream.gate.IdQuery;
 import io.rotamq.core.stream.gate.WaitingKey;
-import io.rotamq.core.stream.jobs.JobReply;
-import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GroupDefinition;
@@ -20,8 +22,6 @@ import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.purge.PurgeReply;
 import io.rotamq.core.stream.purge.PurgeRequest;
-import io.rotamq.core.stream.seek.SeekRequest;
-import io.rotamq.core.stream.seek.SeekResult;
 import java.util.List;
 
 /**

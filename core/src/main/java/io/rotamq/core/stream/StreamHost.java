@@ -1,8 +1,8 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.retry.DeadLetterSink;
-import io.rotamq.core.route.Routes;
-import io.rotamq.core.stream.binding.GroupHost;
+import io.rotamq.core.durablegroup.binding.GroupHost;
+import io.rotamq.core.job.retry.DeadLetterSink;
+import io.rotamq.core.publish.route.Routes;
 import io.rotamq.core.stream.delay.DelayedSink;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 

@@ -1,6 +1,6 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.index.TopicTrie;
+import io.rotamq.core.publish.index.TopicTrie;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

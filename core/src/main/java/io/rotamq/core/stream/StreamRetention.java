@@ -1,10 +1,10 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.durablegroup.DurableGroup;
+import io.rotamq.core.job.deadletter.queue.DeadLetterQueues;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.LogSubject;
-import io.rotamq.core.stream.deadletter.DeadLetterQueues;
-import io.rotamq.core.stream.dispatch.DurableGroup;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.log.RetentionEnforcer;
 import io.rotamq.core.stream.model.DefaultDeadLetters;

@@ -1,18 +1,18 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.choice.ChoiceRequest;
+import io.rotamq.core.durablegroup.binding.GroupBinding;
+import io.rotamq.core.durablegroup.change.RunningChanges;
+import io.rotamq.core.plaingroup.choice.ChoiceRequest;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings.Settle;
 import io.rotamq.core.port.LogSubject;
-import io.rotamq.core.stream.binding.GroupBinding;
-import io.rotamq.core.stream.change.RunningChanges;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.progress.DatabaseClaim;
+import io.rotamq.core.worker.progress.DatabaseClaim;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UserProperty;
 import io.rotamq.mqtt.topic.SubscriptionFilter;

@@ -1,7 +1,7 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.link.ForwardedMessage;
-import io.rotamq.core.link.Frame;
+import io.rotamq.core.cluster.link.ForwardedMessage;
+import io.rotamq.core.cluster.link.Frame;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.lang.reflect.ParameterizedType;

@@ -3,9 +3,9 @@ package io.rotamq.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.core.link.Frame;
-import io.rotamq.core.link.Link;
-import io.rotamq.core.link.Link.Sent;
+import io.rotamq.core.cluster.link.Frame;
+import io.rotamq.core.cluster.link.Link;
+import io.rotamq.core.cluster.link.Link.Sent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;

@@ -1,7 +1,7 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.Registry.Entry;
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.cluster.registry.Registry.Entry;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

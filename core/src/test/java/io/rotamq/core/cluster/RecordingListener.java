@@ -1,7 +1,7 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.link.Frame;
-import io.rotamq.core.link.Link;
+import io.rotamq.core.cluster.link.Frame;
+import io.rotamq.core.cluster.link.Link;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

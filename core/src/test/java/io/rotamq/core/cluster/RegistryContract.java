@@ -3,11 +3,11 @@ package io.rotamq.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.Registry.Change;
-import io.rotamq.core.registry.Registry.Entry;
-import io.rotamq.core.registry.Registry.State;
-import io.rotamq.core.registry.Registry.Write;
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.cluster.registry.Registry.Change;
+import io.rotamq.core.cluster.registry.Registry.Entry;
+import io.rotamq.core.cluster.registry.Registry.State;
+import io.rotamq.core.cluster.registry.Registry.Write;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

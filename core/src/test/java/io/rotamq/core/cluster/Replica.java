@@ -1,8 +1,8 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.Registry.Change;
-import io.rotamq.core.registry.Registry.Entry;
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.cluster.registry.Registry.Change;
+import io.rotamq.core.cluster.registry.Registry.Entry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

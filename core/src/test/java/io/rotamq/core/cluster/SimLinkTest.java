@@ -2,8 +2,8 @@ package io.rotamq.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.link.Frame;
-import io.rotamq.core.link.Link;
+import io.rotamq.core.cluster.link.Frame;
+import io.rotamq.core.cluster.link.Link;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

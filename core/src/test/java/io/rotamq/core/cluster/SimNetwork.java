@@ -1,8 +1,8 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.link.Frame;
-import io.rotamq.core.link.Link;
-import io.rotamq.core.link.Link.Sent;
+import io.rotamq.core.cluster.link.Frame;
+import io.rotamq.core.cluster.link.Link;
+import io.rotamq.core.cluster.link.Link.Sent;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,9 +1,9 @@
 package io.rotamq.core.cluster;
 
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.Registry.Change;
-import io.rotamq.core.registry.Registry.Entry;
-import io.rotamq.core.registry.Registry.Write;
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.cluster.registry.Registry.Change;
+import io.rotamq.core.cluster.registry.Registry.Entry;
+import io.rotamq.core.cluster.registry.Registry.Write;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.rotamq.core.cluster;
 
 import io.rotamq.core.cluster.SimRegistries.Result;
-import io.rotamq.core.registry.Registry;
+import io.rotamq.core.cluster.registry.Registry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

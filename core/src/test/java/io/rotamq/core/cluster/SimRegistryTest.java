@@ -2,9 +2,9 @@ package io.rotamq.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.Registry.State;
-import io.rotamq.core.registry.Registry.Write;
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.cluster.registry.Registry.State;
+import io.rotamq.core.cluster.registry.Registry.Write;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

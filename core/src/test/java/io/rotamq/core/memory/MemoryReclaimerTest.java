@@ -2,7 +2,7 @@ package io.rotamq.core.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.budget.MemoryBudget;
+import io.rotamq.core.memory.budget.MemoryBudget;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.rotamq.core.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.budget.MemoryBudget;
+import io.rotamq.core.memory.budget.MemoryBudget;
+import io.rotamq.core.plaingroup.strategy.Grant;
+import io.rotamq.core.plaingroup.strategy.Message;
+import io.rotamq.core.plaingroup.strategy.Publisher;
 import io.rotamq.core.session.SendQueue.QueuedDelivery;
-import io.rotamq.core.strategy.Grant;
-import io.rotamq.core.strategy.Message;
-import io.rotamq.core.strategy.Publisher;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.ArrayList;

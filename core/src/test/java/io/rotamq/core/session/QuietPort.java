@@ -1,12 +1,12 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.budget.MemoryBudget;
+import io.rotamq.core.memory.budget.MemoryBudget;
+import io.rotamq.core.plaingroup.BacklogEntry;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.KeyLock;
+import io.rotamq.core.plaingroup.Worker;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.Meter;
-import io.rotamq.core.share.BacklogEntry;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Worker;
 import java.util.List;
 
 /** A shard for sessions that give nothing back to groups. */

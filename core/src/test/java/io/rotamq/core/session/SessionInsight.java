@@ -1,7 +1,7 @@
 package io.rotamq.core.session;
 
-import io.rotamq.core.migration.snapshot.HeldMessages;
-import io.rotamq.core.share.Group;
+import io.rotamq.core.cluster.migration.snapshot.HeldMessages;
+import io.rotamq.core.plaingroup.Group;
 import io.rotamq.mqtt.Publish;
 import java.util.function.Predicate;
 

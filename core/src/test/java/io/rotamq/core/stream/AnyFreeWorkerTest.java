@@ -5,15 +5,15 @@ import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.rotamq.core.durablegroup.memory.DispatchBudget;
+import io.rotamq.core.durablegroup.parking.ParkingPolicy;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.KeyAffinity;
 import io.rotamq.core.port.MemoryLog;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
-import io.rotamq.core.stream.memory.DispatchBudget;
 import io.rotamq.core.stream.model.GroupType;
-import io.rotamq.core.stream.parking.ParkingPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -1,9 +1,9 @@
 package io.rotamq.core.stream;
 
 import io.rotamq.core.Node;
+import io.rotamq.core.durablegroup.change.NewDefinition;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.core.stream.change.NewDefinition;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.GroupDefinition;

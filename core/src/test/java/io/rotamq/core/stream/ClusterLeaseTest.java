@@ -3,11 +3,11 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rotamq.core.job.ConnectionLease;
-import io.rotamq.core.registry.NodeRecord;
-import io.rotamq.core.registry.RegistryKey;
+import io.rotamq.core.cluster.registry.NodeRecord;
+import io.rotamq.core.cluster.registry.RegistryKey;
 import io.rotamq.core.stream.model.GroupCounter;
 import io.rotamq.core.stream.model.GroupType;
+import io.rotamq.core.worker.ConnectionLease;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

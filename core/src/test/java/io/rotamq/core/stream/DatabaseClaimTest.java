@@ -2,7 +2,7 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.strategy.KeyFilter;
+import io.rotamq.core.plaingroup.strategy.KeyFilter;
 import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.mqtt.Suback;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.stream.deadletter.DeadLetterCause;
+import io.rotamq.core.job.deadletter.queue.DeadLetterCause;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

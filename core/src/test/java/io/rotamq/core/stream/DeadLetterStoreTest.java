@@ -2,15 +2,15 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.deadletter.DeadLetterStore;
+import io.rotamq.core.job.deadletter.DeadLetterStore;
+import io.rotamq.core.job.deadletter.queue.DeadLetterReply;
+import io.rotamq.core.job.deadletter.queue.DeadLetterRequest;
+import io.rotamq.core.job.retry.DeadLetter;
+import io.rotamq.core.job.retry.Failure;
+import io.rotamq.core.job.retry.FailureReason;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
-import io.rotamq.core.retry.DeadLetter;
-import io.rotamq.core.retry.Failure;
-import io.rotamq.core.retry.FailureReason;
-import io.rotamq.core.stream.deadletter.DeadLetterReply;
-import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.GroupType;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.port.MemoryLog;
 import io.rotamq.core.stream.model.GroupType;
-import io.rotamq.core.stream.progress.PartitionProgress;
+import io.rotamq.core.worker.progress.PartitionProgress;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,10 +2,10 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.job.deadletter.queue.DeadLetterReply;
+import io.rotamq.core.job.deadletter.queue.DeadLetterRequest;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.GroupOptions;
-import io.rotamq.core.stream.deadletter.DeadLetterReply;
-import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamStatus;

@@ -2,11 +2,12 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.durablegroup.change.NewDefinition;
+import io.rotamq.core.durablegroup.seek.SeekRequest;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.StreamClient.Seen;
-import io.rotamq.core.stream.change.NewDefinition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.FieldSource;
 import io.rotamq.core.stream.model.GateOptions;
@@ -17,7 +18,6 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.purge.PurgeRequest;
-import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.SubscriptionFilter;

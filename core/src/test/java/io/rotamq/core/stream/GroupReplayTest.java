@@ -2,18 +2,18 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.durablegroup.JobSnapshot.State;
+import io.rotamq.core.durablegroup.parking.ParkingPolicy.Limits;
+import io.rotamq.core.durablegroup.seek.SeekRequest;
+import io.rotamq.core.durablegroup.seek.SeekResult;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
-import io.rotamq.core.stream.dispatch.JobSnapshot.State;
 import io.rotamq.core.stream.model.GroupCounter;
 import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
-import io.rotamq.core.stream.parking.ParkingPolicy.Limits;
-import io.rotamq.core.stream.seek.SeekRequest;
-import io.rotamq.core.stream.seek.SeekResult;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

@@ -1,10 +1,10 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.stream.dispatch.PartitionJobs;
-import io.rotamq.core.stream.failure.JobId;
-import io.rotamq.core.stream.jobs.JobFilter;
-import io.rotamq.core.stream.jobs.JobReply;
-import io.rotamq.core.stream.jobs.JobRequest;
+import io.rotamq.core.durablegroup.PartitionJobs;
+import io.rotamq.core.job.failure.JobId;
+import io.rotamq.core.job.request.JobFilter;
+import io.rotamq.core.job.request.JobReply;
+import io.rotamq.core.job.request.JobRequest;
 import java.util.List;
 
 /** Looks up the ids of jobs, as the admin API does. */

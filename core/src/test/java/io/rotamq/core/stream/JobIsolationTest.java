@@ -2,6 +2,11 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.durablegroup.JobSnapshot;
+import io.rotamq.core.durablegroup.parking.ParkingPolicy.Limits;
+import io.rotamq.core.job.request.JobFilter;
+import io.rotamq.core.job.request.JobReply;
+import io.rotamq.core.job.request.JobRequest;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.Log;
@@ -9,14 +14,9 @@ import io.rotamq.core.port.MemoryLog;
 import io.rotamq.core.port.MemoryLog.ColdTier;
 import io.rotamq.core.port.RetryPolicy;
 import io.rotamq.core.stream.StreamClient.Answer;
-import io.rotamq.core.stream.dispatch.JobSnapshot;
-import io.rotamq.core.stream.jobs.JobFilter;
-import io.rotamq.core.stream.jobs.JobReply;
-import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Retention;
-import io.rotamq.core.stream.parking.ParkingPolicy.Limits;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

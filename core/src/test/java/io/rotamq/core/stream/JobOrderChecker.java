@@ -1,7 +1,7 @@
 package io.rotamq.core.stream;
 
+import io.rotamq.core.job.deadletter.queue.StoredDeadLetter;
 import io.rotamq.core.stream.StreamClient.Seen;
-import io.rotamq.core.stream.deadletter.StoredDeadLetter;
 import io.rotamq.core.stream.model.StreamRecord;
 import java.util.ArrayList;
 import java.util.Collection;

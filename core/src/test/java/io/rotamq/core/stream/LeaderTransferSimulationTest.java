@@ -2,9 +2,9 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.durablegroup.parking.ParkingPolicy;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.model.GroupType;
-import io.rotamq.core.stream.parking.ParkingPolicy;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -6,13 +6,13 @@ import static io.rotamq.core.stream.model.GroupType.KEY_SHARED;
 import static io.rotamq.core.stream.model.GroupType.SHARED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.durablegroup.parking.ParkingPolicy;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.core.stream.parking.ParkingPolicy;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

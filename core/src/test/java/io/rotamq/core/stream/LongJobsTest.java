@@ -2,7 +2,7 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.share.GroupSnapshot.WorkerSnapshot;
+import io.rotamq.core.plaingroup.GroupSnapshot.WorkerSnapshot;
 import io.rotamq.core.stream.model.GroupType;
 import java.util.ArrayList;
 import java.util.List;

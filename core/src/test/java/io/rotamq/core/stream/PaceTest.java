@@ -4,12 +4,12 @@ import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.rotamq.core.durablegroup.memory.DispatchBudget;
 import io.rotamq.core.port.DeliveryRate;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
-import io.rotamq.core.stream.memory.DispatchBudget;
 import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.mqtt.UserProperty;
 import java.util.Comparator;

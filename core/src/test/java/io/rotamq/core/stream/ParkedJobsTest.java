@@ -3,6 +3,7 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.rotamq.core.durablegroup.parking.ParkingPolicy.Limits;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.RetryPolicy;
@@ -13,7 +14,6 @@ import io.rotamq.core.stream.model.GroupCounter;
 import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.Retention;
-import io.rotamq.core.stream.parking.ParkingPolicy.Limits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

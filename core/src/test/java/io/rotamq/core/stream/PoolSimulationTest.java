@@ -4,12 +4,12 @@ import static io.rotamq.core.stream.JobOrderChecker.require;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rotamq.core.durablegroup.memory.DispatchBudget;
+import io.rotamq.core.plaingroup.strategy.KeyFilter;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings.UnmatchedKeys;
 import io.rotamq.core.port.KeyAffinity;
-import io.rotamq.core.strategy.KeyFilter;
 import io.rotamq.core.stream.StreamClient.Seen;
-import io.rotamq.core.stream.memory.DispatchBudget;
 import io.rotamq.core.stream.model.GroupType;
 import java.util.ArrayList;
 import java.util.HashMap;

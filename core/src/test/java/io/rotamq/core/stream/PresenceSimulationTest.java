@@ -2,9 +2,9 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.cluster.registry.Registry;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.core.registry.Registry;
 import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.Retention;
 import io.rotamq.core.stream.model.SlotMap;

@@ -1,7 +1,7 @@
 package io.rotamq.core.stream;
 
-import io.rotamq.core.stream.deadletter.DeadLetterReply;
-import io.rotamq.core.stream.deadletter.DeadLetterRequest;
+import io.rotamq.core.job.deadletter.queue.DeadLetterReply;
+import io.rotamq.core.job.deadletter.queue.DeadLetterRequest;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.topic.TopicName;

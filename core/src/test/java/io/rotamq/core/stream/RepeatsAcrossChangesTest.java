@@ -2,12 +2,12 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.durablegroup.change.NewDefinition;
+import io.rotamq.core.job.deadletter.queue.DeadLetterReply;
+import io.rotamq.core.job.deadletter.queue.DeadLetterRequest;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.StreamClient.Answer;
-import io.rotamq.core.stream.change.NewDefinition;
-import io.rotamq.core.stream.deadletter.DeadLetterReply;
-import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.GroupType;

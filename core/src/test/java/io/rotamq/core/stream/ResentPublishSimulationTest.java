@@ -3,10 +3,10 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.Node;
+import io.rotamq.core.durablegroup.change.NewDefinition;
 import io.rotamq.core.port.GroupOptions;
 import io.rotamq.core.port.MemoryLog;
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.core.stream.change.NewDefinition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.GroupType;

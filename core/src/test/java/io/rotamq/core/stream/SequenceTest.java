@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.MemoryLog;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.gate.GapRequest;
 import io.rotamq.core.stream.gate.GateBudget;
 import io.rotamq.core.stream.gate.StreamGates;

@@ -2,12 +2,12 @@ package io.rotamq.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rotamq.core.durablegroup.memory.DispatchBudget;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.MemoryLog;
 import io.rotamq.core.port.MemoryLog.ColdTier;
 import io.rotamq.core.stream.StreamClient.Answer;
 import io.rotamq.core.stream.StreamClient.Seen;
-import io.rotamq.core.stream.memory.DispatchBudget;
 import io.rotamq.core.stream.model.GroupType;
 import java.util.HashMap;
 import java.util.List;

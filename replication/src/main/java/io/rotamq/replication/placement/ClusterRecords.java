@@ -6,8 +6,8 @@ import static io.rotamq.replication.placement.RecordSet.PEER;
 import static io.rotamq.replication.placement.RecordSet.REMOVED;
 import static io.rotamq.replication.placement.RecordSet.SLOTS;
 
-import io.rotamq.core.registry.RecordFields;
-import io.rotamq.core.registry.Registry;
+import io.rotamq.core.cluster.registry.RecordFields;
+import io.rotamq.core.cluster.registry.Registry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.rotamq.replication.placement;
 
-import io.rotamq.core.registry.RecordFields;
+import io.rotamq.core.cluster.registry.RecordFields;
 import org.jspecify.annotations.Nullable;
 
 /**

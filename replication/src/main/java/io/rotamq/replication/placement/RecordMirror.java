@@ -1,7 +1,7 @@
 package io.rotamq.replication.placement;
 
-import io.rotamq.core.registry.RecordFields;
-import io.rotamq.core.registry.Registry;
+import io.rotamq.core.cluster.registry.RecordFields;
+import io.rotamq.core.cluster.registry.Registry;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;

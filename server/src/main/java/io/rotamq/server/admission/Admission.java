@@ -1,7 +1,7 @@
 package io.rotamq.server.admission;
 
-import io.rotamq.core.ratelimit.Rate;
-import io.rotamq.core.ratelimit.TokenBucket;
+import io.rotamq.core.connection.ratelimit.Rate;
+import io.rotamq.core.connection.ratelimit.TokenBucket;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongSupplier;

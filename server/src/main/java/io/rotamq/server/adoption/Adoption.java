@@ -1,7 +1,7 @@
 package io.rotamq.server.adoption;
 
+import io.rotamq.core.cluster.replica.NodeStores;
 import io.rotamq.core.port.Store;
-import io.rotamq.core.replica.NodeStores;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;

@@ -3,7 +3,7 @@ package io.rotamq.server.adoption;
 import io.rotamq.api.HealthCheck;
 import io.rotamq.api.MetricsSink;
 import io.rotamq.api.MetricsSource;
-import io.rotamq.core.replica.NodeStores;
+import io.rotamq.core.cluster.replica.NodeStores;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

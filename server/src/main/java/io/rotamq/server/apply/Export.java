@@ -6,7 +6,7 @@ import io.rotamq.config.parser.YamlText;
 import io.rotamq.config.settings.SecuritySettings.AclRule;
 import io.rotamq.config.settings.StreamOption;
 import io.rotamq.config.settings.StreamOptions;
-import io.rotamq.core.stream.change.RetiredStreams;
+import io.rotamq.core.durablegroup.change.RetiredStreams;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.GroupType;

@@ -2,8 +2,8 @@ package io.rotamq.server.apply;
 
 import io.rotamq.config.settings.StreamOption;
 import io.rotamq.config.settings.StreamOptions;
+import io.rotamq.core.durablegroup.change.RetiredStreams;
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.core.stream.change.RetiredStreams;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.DelayedStream;
 import io.rotamq.core.stream.model.Retention;

@@ -3,7 +3,7 @@ package io.rotamq.server.doctor;
 import static io.rotamq.server.doctor.UpgradeStep.step;
 import static io.rotamq.server.doctor.UpgradeStep.when;
 
-import io.rotamq.core.durable.SubscriptionRecord;
+import io.rotamq.core.store.SubscriptionRecord;
 import io.rotamq.server.security.acl.Acl;
 import io.rotamq.server.security.acl.WorkerAccess;
 import java.util.List;

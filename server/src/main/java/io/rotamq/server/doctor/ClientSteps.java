@@ -5,7 +5,7 @@ import static io.rotamq.server.doctor.UpgradeStep.when;
 
 import io.rotamq.config.settings.RetainedSettings;
 import io.rotamq.config.sharing.SharingRule;
-import io.rotamq.core.durable.SubscriptionRecord;
+import io.rotamq.core.store.SubscriptionRecord;
 import io.rotamq.core.stream.model.TopicFilters;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.time.Duration;

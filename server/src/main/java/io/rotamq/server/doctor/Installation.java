@@ -3,7 +3,7 @@ package io.rotamq.server.doctor;
 import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.config.settings.SecuritySettings.AclRule;
-import io.rotamq.core.durable.SubscriptionRecord;
+import io.rotamq.core.store.SubscriptionRecord;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.GroupDefinition;

@@ -1,7 +1,7 @@
 package io.rotamq.server.doctor;
 
 import io.rotamq.config.settings.Configuration;
-import io.rotamq.core.registry.NodeRecord;
+import io.rotamq.core.cluster.registry.NodeRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,11 +3,11 @@ package io.rotamq.server.doctor;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.config.sharing.SharingRule;
-import io.rotamq.core.durable.RetainedRecord;
-import io.rotamq.core.durable.SessionRecord;
-import io.rotamq.core.durable.SubscriptionRecord;
 import io.rotamq.core.port.Store.Kind;
 import io.rotamq.core.port.StoreException;
+import io.rotamq.core.store.RetainedRecord;
+import io.rotamq.core.store.SessionRecord;
+import io.rotamq.core.store.SubscriptionRecord;
 import io.rotamq.core.stream.CatalogRecord;
 import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.core.stream.model.Catalog;

@@ -2,7 +2,7 @@ package io.rotamq.server.explain;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.core.trace.TraceEvent;
+import io.rotamq.core.admin.trace.TraceEvent;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.util.Base64;

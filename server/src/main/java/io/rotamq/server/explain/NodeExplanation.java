@@ -1,8 +1,8 @@
 package io.rotamq.server.explain;
 
-import io.rotamq.core.explain.Exclusion;
-import io.rotamq.core.explain.GroupExplanation;
-import io.rotamq.core.explain.SessionExplanation;
+import io.rotamq.core.admin.explain.Exclusion;
+import io.rotamq.core.admin.explain.GroupExplanation;
+import io.rotamq.core.admin.explain.SessionExplanation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

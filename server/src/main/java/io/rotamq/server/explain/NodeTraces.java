@@ -1,7 +1,7 @@
 package io.rotamq.server.explain;
 
-import io.rotamq.core.trace.Trace;
-import io.rotamq.core.trace.Tracer;
+import io.rotamq.core.admin.trace.Trace;
+import io.rotamq.core.admin.trace.Tracer;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;

@@ -2,7 +2,7 @@ package io.rotamq.server.explain;
 
 import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiRequest;
-import io.rotamq.core.trace.Trace;
+import io.rotamq.core.admin.trace.Trace;
 import io.rotamq.formats.Numbers;
 import io.rotamq.formats.text.Tokens;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.rotamq.server.group;
 
-import io.rotamq.core.stream.idle.IdleWorkers;
 import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.StreamDefinition;
+import io.rotamq.core.worker.idle.IdleWorkers;
 import java.util.List;
 
 /** How a group could do better. Unlike {@link GroupProblems}, it affects no status. */

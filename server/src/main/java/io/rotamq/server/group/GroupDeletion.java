@@ -11,7 +11,7 @@ import io.rotamq.api.consent.Consent;
 import io.rotamq.api.consent.Loss;
 import io.rotamq.core.admin.NodeAdmin;
 import io.rotamq.core.admin.Outcome;
-import io.rotamq.core.share.GroupSnapshot;
+import io.rotamq.core.plaingroup.GroupSnapshot;
 import io.rotamq.core.stream.model.StreamException;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.rotamq.server.group;
 
-import io.rotamq.core.share.GroupSnapshot;
+import io.rotamq.core.plaingroup.GroupSnapshot;
 import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.JobStatus;
 import java.util.Comparator;

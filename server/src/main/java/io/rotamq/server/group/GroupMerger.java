@@ -2,7 +2,7 @@ package io.rotamq.server.group;
 
 import io.rotamq.api.Answers;
 import io.rotamq.api.ApiJson;
-import io.rotamq.core.share.GroupSnapshot;
+import io.rotamq.core.plaingroup.GroupSnapshot;
 import io.rotamq.core.stream.PausedWorkers;
 import java.util.Comparator;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.rotamq.api.ApiException;
 import io.rotamq.api.ApiRequest;
 import io.rotamq.api.DryRunRequest;
 import io.rotamq.api.Refusals;
-import io.rotamq.core.share.Group;
+import io.rotamq.core.plaingroup.Group;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.Objects;

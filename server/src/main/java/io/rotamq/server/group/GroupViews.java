@@ -1,14 +1,14 @@
 package io.rotamq.server.group;
 
-import io.rotamq.core.paging.PageBudget;
-import io.rotamq.core.paging.PagedUsage;
+import io.rotamq.core.memory.paging.PageBudget;
+import io.rotamq.core.memory.paging.PagedUsage;
+import io.rotamq.core.plaingroup.DeliveryCounters;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.GroupSnapshot;
+import io.rotamq.core.plaingroup.GroupSnapshot.ConnectionSnapshot;
+import io.rotamq.core.plaingroup.GroupSnapshot.Waiting;
+import io.rotamq.core.plaingroup.GroupSnapshot.WorkerSnapshot;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.share.DeliveryCounters;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.share.GroupSnapshot;
-import io.rotamq.core.share.GroupSnapshot.ConnectionSnapshot;
-import io.rotamq.core.share.GroupSnapshot.Waiting;
-import io.rotamq.core.share.GroupSnapshot.WorkerSnapshot;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

@@ -1,10 +1,10 @@
 package io.rotamq.server.history;
 
 import io.rotamq.core.Node;
-import io.rotamq.core.share.DeliveryCounters;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Worker;
-import io.rotamq.core.strategy.Roster;
+import io.rotamq.core.plaingroup.DeliveryCounters;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.Worker;
+import io.rotamq.core.plaingroup.strategy.Roster;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.GroupCounter;
 import io.rotamq.core.stream.model.GroupDefinition;

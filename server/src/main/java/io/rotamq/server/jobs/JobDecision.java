@@ -1,12 +1,12 @@
 package io.rotamq.server.jobs;
 
-import io.rotamq.core.retry.JobHistory;
-import io.rotamq.core.stream.dispatch.JobSnapshot;
-import io.rotamq.core.stream.dispatch.JobSnapshot.State;
-import io.rotamq.core.stream.failure.JobId;
-import io.rotamq.core.stream.jobs.JobFilter;
-import io.rotamq.core.stream.jobs.JobReply;
-import io.rotamq.core.stream.jobs.JobRequest.Action;
+import io.rotamq.core.durablegroup.JobSnapshot;
+import io.rotamq.core.durablegroup.JobSnapshot.State;
+import io.rotamq.core.job.failure.JobId;
+import io.rotamq.core.job.request.JobFilter;
+import io.rotamq.core.job.request.JobReply;
+import io.rotamq.core.job.request.JobRequest.Action;
+import io.rotamq.core.job.retry.JobHistory;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.formats.text.Tokens;
 import java.time.Duration;

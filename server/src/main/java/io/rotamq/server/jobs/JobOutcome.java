@@ -2,12 +2,12 @@ package io.rotamq.server.jobs;
 
 import io.rotamq.api.deadletter.DeadLetterSearch.Found;
 import io.rotamq.api.deadletter.DeadLetterService;
-import io.rotamq.core.stream.deadletter.Findings.Decision;
-import io.rotamq.core.stream.dispatch.JobSnapshot;
-import io.rotamq.core.stream.dispatch.JobSnapshot.State;
-import io.rotamq.core.stream.failure.JobId;
-import io.rotamq.core.stream.jobs.JobFilter;
-import io.rotamq.core.stream.jobs.JobRequest.Action;
+import io.rotamq.core.durablegroup.JobSnapshot;
+import io.rotamq.core.durablegroup.JobSnapshot.State;
+import io.rotamq.core.job.deadletter.queue.Findings.Decision;
+import io.rotamq.core.job.failure.JobId;
+import io.rotamq.core.job.request.JobFilter;
+import io.rotamq.core.job.request.JobRequest.Action;
 import io.rotamq.core.stream.model.StreamException;
 import java.time.Duration;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.rotamq.server.jobs;
 
 import io.rotamq.api.deadletter.DeadLetterSearch;
 import io.rotamq.api.deadletter.DeadLetterViews;
-import io.rotamq.core.retry.JobHistory;
-import io.rotamq.core.stream.deadletter.Findings.Decision;
-import io.rotamq.core.stream.dispatch.JobSnapshot;
-import io.rotamq.core.stream.failure.JobId;
-import io.rotamq.core.stream.failure.RedrivenJob;
+import io.rotamq.core.durablegroup.JobSnapshot;
+import io.rotamq.core.job.deadletter.queue.Findings.Decision;
+import io.rotamq.core.job.failure.JobId;
+import io.rotamq.core.job.failure.RedrivenJob;
+import io.rotamq.core.job.retry.JobHistory;
 import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.mqtt.UserProperties;

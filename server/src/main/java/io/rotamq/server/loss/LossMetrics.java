@@ -3,7 +3,7 @@ package io.rotamq.server.loss;
 import io.rotamq.api.MetricsSink;
 import io.rotamq.api.MetricsSource;
 import io.rotamq.core.Node;
-import io.rotamq.core.loss.LossCause;
+import io.rotamq.core.admin.loss.LossCause;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.server.metrics.LabelValues;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.rotamq.server.loss;
 
 import io.rotamq.core.Node;
-import io.rotamq.core.loss.Loss;
-import io.rotamq.core.loss.LossCause;
+import io.rotamq.core.admin.loss.Loss;
+import io.rotamq.core.admin.loss.LossCause;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;

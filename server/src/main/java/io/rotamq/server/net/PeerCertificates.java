@@ -5,7 +5,7 @@ import io.netty.handler.codec.haproxy.HAProxyMessage;
 import io.netty.handler.codec.haproxy.HAProxySSLTLV;
 import io.netty.handler.codec.haproxy.HAProxyTLV;
 import io.netty.util.AttributeKey;
-import io.rotamq.core.access.PeerCertificate;
+import io.rotamq.core.connection.access.PeerCertificate;
 import io.rotamq.formats.tls.DistinguishedNames;
 import io.rotamq.server.tls.ClientAuthorities;
 import java.nio.charset.StandardCharsets;

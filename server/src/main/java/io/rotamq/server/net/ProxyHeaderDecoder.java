@@ -12,7 +12,7 @@ import io.netty.handler.codec.haproxy.HAProxyProtocolVersion;
 import io.netty.handler.codec.haproxy.HAProxyProxiedProtocol.AddressFamily;
 import io.netty.util.AttributeKey;
 import io.netty.util.ReferenceCountUtil;
-import io.rotamq.core.access.PeerCertificate;
+import io.rotamq.core.connection.access.PeerCertificate;
 import io.rotamq.core.port.EventType;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package io.rotamq.server.net;
 
-import io.rotamq.core.ratelimit.Rate;
+import io.rotamq.core.connection.ratelimit.Rate;
 import io.rotamq.mqtt.codec.DecoderLimits;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.rotamq.server.replication;
 
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.RegistryKey;
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.cluster.registry.RegistryKey;
 import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.replication.placement.ClusterConflict;
 import io.rotamq.replication.placement.ClusterIdentity;

@@ -1,6 +1,6 @@
 package io.rotamq.server.replication;
 
-import io.rotamq.core.registry.Registry;
+import io.rotamq.core.cluster.registry.Registry;
 import io.rotamq.replication.placement.ClusterIdentity;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package io.rotamq.server.replication;
 
-import io.rotamq.core.registry.Registry;
+import io.rotamq.core.cluster.registry.Registry;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.rotamq.server.security;
 
-import io.rotamq.core.access.LoginGrant;
+import io.rotamq.core.connection.access.LoginGrant;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Identity;

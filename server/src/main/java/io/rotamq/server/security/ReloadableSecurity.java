@@ -1,15 +1,15 @@
 package io.rotamq.server.security;
 
 import io.rotamq.config.settings.SecuritySettings;
-import io.rotamq.core.access.AccessRequest;
-import io.rotamq.core.access.PeerCertificate;
+import io.rotamq.core.connection.access.AccessRequest;
+import io.rotamq.core.connection.access.PeerCertificate;
+import io.rotamq.core.connection.ratelimit.RateLimit;
 import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Identity;
 import io.rotamq.core.port.LoginRemedy;
-import io.rotamq.core.ratelimit.RateLimit;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.topic.SubscriptionFilter;

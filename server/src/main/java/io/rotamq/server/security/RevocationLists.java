@@ -1,6 +1,6 @@
 package io.rotamq.server.security;
 
-import io.rotamq.core.access.PeerCertificate;
+import io.rotamq.core.connection.access.PeerCertificate;
 import io.rotamq.formats.text.FileErrors;
 import io.rotamq.server.digest.Digest;
 import io.rotamq.server.digest.FileInUse;

@@ -9,7 +9,7 @@ import io.rotamq.config.sharing.SharingRule;
 import io.rotamq.config.sharing.SharingRules;
 import io.rotamq.core.Node;
 import io.rotamq.core.cluster.Cluster;
-import io.rotamq.core.rule.RuleStore;
+import io.rotamq.core.cluster.rule.RuleStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

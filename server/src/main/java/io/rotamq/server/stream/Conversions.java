@@ -1,9 +1,9 @@
 package io.rotamq.server.stream;
 
-import io.rotamq.core.share.Group;
-import io.rotamq.core.strategy.Roster;
+import io.rotamq.core.durablegroup.conversion.ImportProgress;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.strategy.Roster;
 import io.rotamq.core.stream.Streams;
-import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.topic.SubscriptionFilter;

@@ -1,9 +1,9 @@
 package io.rotamq.server.stream;
 
 import io.rotamq.config.lint.Problem;
-import io.rotamq.core.choice.RoutingKeyText;
+import io.rotamq.core.durablegroup.change.RetiredStreams;
+import io.rotamq.core.plaingroup.choice.RoutingKeyText;
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.core.stream.change.RetiredStreams;
 import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.KeySample;
 import io.rotamq.core.stream.model.StreamDefinition;

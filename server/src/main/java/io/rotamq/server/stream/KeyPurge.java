@@ -1,11 +1,11 @@
 package io.rotamq.server.stream;
 
 import io.rotamq.api.BlockingCall;
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.plaingroup.strategy.RoutingKeys;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.core.strategy.RoutingKeys;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.gate.GapRequest;

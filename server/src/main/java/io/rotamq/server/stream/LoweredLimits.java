@@ -1,6 +1,7 @@
 package io.rotamq.server.stream;
 
 import io.rotamq.api.consent.Loss;
+import io.rotamq.core.durablegroup.seek.SeekRequest;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.GroupStatus;
@@ -13,7 +14,6 @@ import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.StreamStatus.PartitionStatus;
 import io.rotamq.core.stream.model.TopicFilters;
-import io.rotamq.core.stream.seek.SeekRequest;
 import io.rotamq.formats.text.Durations;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.rotamq.server.stream;
 
-import io.rotamq.core.choice.RoutingKeyText;
+import io.rotamq.core.durablegroup.change.RetiredStreams;
+import io.rotamq.core.plaingroup.choice.RoutingKeyText;
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.core.stream.change.RetiredStreams;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.GroupDefinition;

@@ -2,6 +2,8 @@ package io.rotamq.server.stream;
 
 import io.rotamq.api.BlockingCall;
 import io.rotamq.api.consent.Loss;
+import io.rotamq.core.durablegroup.seek.SeekRequest;
+import io.rotamq.core.durablegroup.seek.SeekResult;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.GroupDefinition.FormerStream;
@@ -9,8 +11,6 @@ import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.TopicFilters;
-import io.rotamq.core.stream.seek.SeekRequest;
-import io.rotamq.core.stream.seek.SeekResult;
 import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.clock.SteadyClock;

@@ -1,10 +1,10 @@
 package io.rotamq.server.stream;
 
 import io.rotamq.api.BlockingCall;
+import io.rotamq.core.plaingroup.strategy.Message;
+import io.rotamq.core.plaingroup.strategy.Publisher;
+import io.rotamq.core.plaingroup.strategy.RoutingKeys;
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.core.strategy.Message;
-import io.rotamq.core.strategy.Publisher;
-import io.rotamq.core.strategy.RoutingKeys;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.model.Position;

@@ -2,13 +2,13 @@ package io.rotamq.server.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.core.choice.RoutingKeyText;
+import io.rotamq.core.admin.trace.Trace;
+import io.rotamq.core.admin.trace.Tracer;
+import io.rotamq.core.plaingroup.choice.RoutingKeyText;
+import io.rotamq.core.plaingroup.strategy.Message;
+import io.rotamq.core.plaingroup.strategy.Publisher;
+import io.rotamq.core.plaingroup.strategy.RoutingKeys;
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.core.strategy.Message;
-import io.rotamq.core.strategy.Publisher;
-import io.rotamq.core.strategy.RoutingKeys;
-import io.rotamq.core.trace.Trace;
-import io.rotamq.core.trace.Tracer;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.UserProperties;
 import io.rotamq.mqtt.topic.TopicFilter;

@@ -1,7 +1,7 @@
 package io.rotamq.server.stream;
 
 import io.rotamq.config.lint.Problem;
-import io.rotamq.core.stream.change.RetiredStreams;
+import io.rotamq.core.durablegroup.change.RetiredStreams;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.GroupDefinition.FormerStream;

@@ -1,7 +1,7 @@
 package io.rotamq.server.topics;
 
 import io.rotamq.api.ApiException;
-import io.rotamq.core.trace.PublishObserver;
+import io.rotamq.core.admin.trace.PublishObserver;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.time.Duration;

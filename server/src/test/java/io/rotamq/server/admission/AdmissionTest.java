@@ -6,7 +6,7 @@ import static io.rotamq.server.admission.Admission.MOST_SESSIONS_PER_SHARD;
 import static io.rotamq.server.admission.Admission.SLOW_CONNECT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.ratelimit.Rate;
+import io.rotamq.core.connection.ratelimit.Rate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

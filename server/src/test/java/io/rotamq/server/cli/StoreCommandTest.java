@@ -2,7 +2,7 @@ package io.rotamq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.durable.Content;
+import io.rotamq.core.store.Content;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import org.junit.jupiter.api.Test;

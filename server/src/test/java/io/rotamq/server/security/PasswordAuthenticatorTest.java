@@ -3,7 +3,7 @@ package io.rotamq.server.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.access.LoginGrant;
+import io.rotamq.core.connection.access.LoginGrant;
 import io.rotamq.core.port.Authenticator.Result;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.LoginRemedy;

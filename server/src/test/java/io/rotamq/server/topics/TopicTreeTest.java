@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.rotamq.api.ApiException;
-import io.rotamq.core.trace.PublishObserver;
+import io.rotamq.core.admin.trace.PublishObserver;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.time.Duration;

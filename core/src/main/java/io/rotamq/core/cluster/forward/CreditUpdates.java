@@ -1,11 +1,11 @@
 package io.rotamq.core.cluster.forward;
 
+import io.rotamq.core.cluster.link.Frame;
+import io.rotamq.core.cluster.link.Link;
 import io.rotamq.core.cluster.membership.Peer;
-import io.rotamq.core.link.Frame;
-import io.rotamq.core.link.Link;
+import io.rotamq.core.plaingroup.Worker;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.Subscription;
-import io.rotamq.core.share.Worker;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,10 +1,10 @@
 package io.rotamq.core.cluster.forward;
 
 import io.rotamq.core.cluster.forward.PendingForward.ToNode;
-import io.rotamq.core.durable.Journal;
-import io.rotamq.core.durable.MessageRef;
-import io.rotamq.core.durable.StoredMessage;
-import io.rotamq.core.share.MessageStore;
+import io.rotamq.core.plaingroup.MessageStore;
+import io.rotamq.core.store.Journal;
+import io.rotamq.core.store.MessageRef;
+import io.rotamq.core.store.StoredMessage;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;

@@ -1,16 +1,16 @@
 package io.rotamq.core.cluster.forward;
 
+import io.rotamq.core.admin.trace.TraceEvent;
+import io.rotamq.core.admin.trace.Tracer;
 import io.rotamq.core.cluster.forward.PendingForward.ToWorker;
+import io.rotamq.core.cluster.link.Frame;
 import io.rotamq.core.cluster.membership.RemoteSession.Effect;
-import io.rotamq.core.durable.MessageRef;
-import io.rotamq.core.link.Frame;
+import io.rotamq.core.plaingroup.BacklogEntry;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.Worker;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.share.BacklogEntry;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Worker;
-import io.rotamq.core.trace.TraceEvent;
-import io.rotamq.core.trace.Tracer;
+import io.rotamq.core.store.MessageRef;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;

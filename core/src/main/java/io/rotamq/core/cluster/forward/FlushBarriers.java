@@ -1,11 +1,11 @@
 package io.rotamq.core.cluster.forward;
 
+import io.rotamq.core.cluster.link.Frame;
+import io.rotamq.core.cluster.link.Link;
+import io.rotamq.core.cluster.link.RequestIds;
 import io.rotamq.core.cluster.membership.LocalNode;
 import io.rotamq.core.cluster.membership.Membership;
 import io.rotamq.core.cluster.membership.Peer;
-import io.rotamq.core.link.Frame;
-import io.rotamq.core.link.Link;
-import io.rotamq.core.link.RequestIds;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;

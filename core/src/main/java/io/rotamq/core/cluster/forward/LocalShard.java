@@ -1,14 +1,14 @@
 package io.rotamq.core.cluster.forward;
 
-import io.rotamq.core.durable.Journal;
-import io.rotamq.core.link.Frame;
+import io.rotamq.core.cluster.link.Frame;
+import io.rotamq.core.plaingroup.BacklogEntry;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.GroupOwner;
+import io.rotamq.core.plaingroup.MessageStore;
+import io.rotamq.core.plaingroup.strategy.Message;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.session.SessionPort;
-import io.rotamq.core.share.BacklogEntry;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.share.GroupOwner;
-import io.rotamq.core.share.MessageStore;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.store.Journal;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

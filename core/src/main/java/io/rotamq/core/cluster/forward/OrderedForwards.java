@@ -1,6 +1,6 @@
 package io.rotamq.core.cluster.forward;
 
-import io.rotamq.core.share.Group;
+import io.rotamq.core.plaingroup.Group;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

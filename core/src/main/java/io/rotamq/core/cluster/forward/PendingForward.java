@@ -2,12 +2,12 @@ package io.rotamq.core.cluster.forward;
 
 import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.cluster.membership.RemoteSession;
-import io.rotamq.core.durable.ForwardKey;
-import io.rotamq.core.durable.MessageRef;
-import io.rotamq.core.durable.StoredMessage;
-import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Worker;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.plaingroup.KeyLock;
+import io.rotamq.core.plaingroup.Worker;
+import io.rotamq.core.plaingroup.strategy.Message;
+import io.rotamq.core.store.ForwardKey;
+import io.rotamq.core.store.MessageRef;
+import io.rotamq.core.store.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
 /** A message sent to a peer and not yet answered. Owned by the sending shard. */

@@ -1,8 +1,8 @@
 package io.rotamq.core.cluster.forward;
 
+import io.rotamq.core.plaingroup.strategy.Message;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Meter;
-import io.rotamq.core.strategy.Message;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.rotamq.core.cluster.membership;
 
-import io.rotamq.core.retained.RetainedStore;
-import io.rotamq.core.route.Routes;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Worker;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.Worker;
+import io.rotamq.core.publish.retained.RetainedStore;
+import io.rotamq.core.publish.route.Routes;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** The operations of the local node that the cluster code needs. Any thread. */

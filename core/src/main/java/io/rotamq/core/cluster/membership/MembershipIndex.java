@@ -1,12 +1,12 @@
 package io.rotamq.core.cluster.membership;
 
-import io.rotamq.core.registry.NodeRecord;
-import io.rotamq.core.registry.Registry.Change;
-import io.rotamq.core.registry.Registry.Entry;
-import io.rotamq.core.registry.RegistryAnnouncer;
-import io.rotamq.core.registry.RegistryKey;
-import io.rotamq.core.registry.StaleRoutes;
-import io.rotamq.core.registry.WorkerRecord;
+import io.rotamq.core.cluster.registry.NodeRecord;
+import io.rotamq.core.cluster.registry.Registry.Change;
+import io.rotamq.core.cluster.registry.Registry.Entry;
+import io.rotamq.core.cluster.registry.RegistryAnnouncer;
+import io.rotamq.core.cluster.registry.RegistryKey;
+import io.rotamq.core.cluster.registry.StaleRoutes;
+import io.rotamq.core.cluster.registry.WorkerRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

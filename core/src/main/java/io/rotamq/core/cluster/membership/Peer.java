@@ -1,14 +1,14 @@
 package io.rotamq.core.cluster.membership;
 
-import io.rotamq.core.link.DuplicateFilter;
-import io.rotamq.core.link.Frame;
-import io.rotamq.core.link.Link;
-import io.rotamq.core.link.MessageIds;
-import io.rotamq.core.link.RequestIds;
+import io.rotamq.core.cluster.link.DuplicateFilter;
+import io.rotamq.core.cluster.link.Frame;
+import io.rotamq.core.cluster.link.Link;
+import io.rotamq.core.cluster.link.MessageIds;
+import io.rotamq.core.cluster.link.RequestIds;
+import io.rotamq.core.cluster.registry.NodeRecord;
+import io.rotamq.core.cluster.registry.RegistryKey;
+import io.rotamq.core.plaingroup.Group;
 import io.rotamq.core.port.LogSubject;
-import io.rotamq.core.registry.NodeRecord;
-import io.rotamq.core.registry.RegistryKey;
-import io.rotamq.core.share.Group;
 import io.rotamq.mqtt.topic.TopicFilter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

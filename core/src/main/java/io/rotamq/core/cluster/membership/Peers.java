@@ -1,6 +1,6 @@
 package io.rotamq.core.cluster.membership;
 
-import io.rotamq.core.strategy.Roster;
+import io.rotamq.core.plaingroup.strategy.Roster;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;

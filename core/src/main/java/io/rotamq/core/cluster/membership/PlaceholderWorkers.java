@@ -1,14 +1,14 @@
 package io.rotamq.core.cluster.membership;
 
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.Registry.Entry;
-import io.rotamq.core.registry.RegistryKey;
-import io.rotamq.core.registry.WorkerRecord;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.share.Worker;
-import io.rotamq.core.strategy.KeyFilter;
-import io.rotamq.core.strategy.Recipient;
-import io.rotamq.core.strategy.Roster;
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.cluster.registry.Registry.Entry;
+import io.rotamq.core.cluster.registry.RegistryKey;
+import io.rotamq.core.cluster.registry.WorkerRecord;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.Worker;
+import io.rotamq.core.plaingroup.strategy.KeyFilter;
+import io.rotamq.core.plaingroup.strategy.Recipient;
+import io.rotamq.core.plaingroup.strategy.Roster;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.HashMap;
 import java.util.HashSet;

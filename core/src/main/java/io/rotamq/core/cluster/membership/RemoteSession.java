@@ -1,15 +1,15 @@
 package io.rotamq.core.cluster.membership;
 
-import io.rotamq.core.flow.Window;
-import io.rotamq.core.link.Frame;
-import io.rotamq.core.registry.WorkerRecord;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.share.Worker;
-import io.rotamq.core.strategy.ConnectionDetails;
-import io.rotamq.core.strategy.Grant;
-import io.rotamq.core.strategy.Message;
-import io.rotamq.core.strategy.Recipient;
+import io.rotamq.core.cluster.link.Frame;
+import io.rotamq.core.cluster.registry.WorkerRecord;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.KeyLock;
+import io.rotamq.core.plaingroup.Worker;
+import io.rotamq.core.plaingroup.strategy.ConnectionDetails;
+import io.rotamq.core.plaingroup.strategy.Grant;
+import io.rotamq.core.plaingroup.strategy.Message;
+import io.rotamq.core.plaingroup.strategy.Recipient;
+import io.rotamq.core.session.flow.Window;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,13 +2,13 @@ package io.rotamq.core.cluster.ownership;
 
 import io.rotamq.core.cluster.forward.LocalShard;
 import io.rotamq.core.cluster.forward.RemoteDeliveries;
+import io.rotamq.core.cluster.link.Frame;
 import io.rotamq.core.cluster.membership.Membership;
 import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.cluster.membership.RemoteSession;
-import io.rotamq.core.link.Frame;
-import io.rotamq.core.registry.RendezvousHash;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.cluster.registry.RendezvousHash;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.strategy.Message;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

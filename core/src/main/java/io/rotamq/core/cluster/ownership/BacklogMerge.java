@@ -1,7 +1,7 @@
 package io.rotamq.core.cluster.ownership;
 
 import io.rotamq.core.cluster.membership.Peer;
-import io.rotamq.core.share.Generations;
+import io.rotamq.core.plaingroup.Generations;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.rotamq.core.cluster.ownership;
 
 import io.rotamq.core.cluster.forward.LocalShard;
-import io.rotamq.core.durable.DispatchedRecord;
-import io.rotamq.core.durable.Journal;
-import io.rotamq.core.durable.StoredMessage;
-import io.rotamq.core.share.Generations;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.share.MessageStore;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.plaingroup.Generations;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.MessageStore;
+import io.rotamq.core.plaingroup.strategy.Message;
+import io.rotamq.core.store.DispatchedRecord;
+import io.rotamq.core.store.Journal;
+import io.rotamq.core.store.StoredMessage;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;

@@ -2,9 +2,9 @@ package io.rotamq.core.cluster.ownership;
 
 import io.rotamq.core.cluster.membership.Peer;
 import io.rotamq.core.cluster.membership.RemoteSession;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.share.KeyLock;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.KeyLock;
+import io.rotamq.core.plaingroup.strategy.Message;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

@@ -1,14 +1,14 @@
 package io.rotamq.core.cluster.ownership;
 
 import io.rotamq.core.cluster.forward.LocalShard;
+import io.rotamq.core.cluster.link.Frame;
 import io.rotamq.core.cluster.membership.Membership;
-import io.rotamq.core.durable.Journal;
-import io.rotamq.core.durable.KeyQueueRecord;
-import io.rotamq.core.link.Frame;
-import io.rotamq.core.registry.RendezvousHash;
-import io.rotamq.core.share.Generations;
-import io.rotamq.core.share.Group;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.cluster.registry.RendezvousHash;
+import io.rotamq.core.plaingroup.Generations;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.plaingroup.strategy.Message;
+import io.rotamq.core.store.Journal;
+import io.rotamq.core.store.KeyQueueRecord;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.rotamq.core.cluster.ownership;
 
 import io.rotamq.core.cluster.membership.Membership;
-import io.rotamq.core.durable.KeyQueueRecord;
-import io.rotamq.core.share.Group;
+import io.rotamq.core.plaingroup.Group;
+import io.rotamq.core.store.KeyQueueRecord;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,8 +1,8 @@
 package io.rotamq.core.cluster.transfer;
 
-import io.rotamq.core.durable.Journal;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.Store.Kind;
+import io.rotamq.core.store.Journal;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.rotamq.core.cluster.transfer;
 
-import io.rotamq.core.durable.Journal;
-import io.rotamq.core.durable.TransferRecord;
+import io.rotamq.core.store.Journal;
+import io.rotamq.core.store.TransferRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

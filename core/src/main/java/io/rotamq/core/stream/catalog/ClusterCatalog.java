@@ -2,13 +2,13 @@ package io.rotamq.core.stream.catalog;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.cluster.registry.Registry;
 import io.rotamq.core.port.Batch;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
-import io.rotamq.core.registry.Registry;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.log.OperationQueue;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;

@@ -1,9 +1,9 @@
 package io.rotamq.core.stream.cluster;
 
-import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.log.AppendFilter;
 import io.rotamq.core.stream.log.AppendListener;
 import io.rotamq.core.stream.log.AppendListeners;

@@ -1,8 +1,8 @@
 package io.rotamq.core.stream.cluster;
 
-import io.rotamq.core.stream.change.ChangeNodes;
-import io.rotamq.core.stream.change.ChangeReport;
-import io.rotamq.core.stream.change.RunningChanges;
+import io.rotamq.core.durablegroup.change.ChangeNodes;
+import io.rotamq.core.durablegroup.change.ChangeReport;
+import io.rotamq.core.durablegroup.change.RunningChanges;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;

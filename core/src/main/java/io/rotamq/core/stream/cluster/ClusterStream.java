@@ -1,13 +1,14 @@
 package io.rotamq.core.stream.cluster;
 
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.durablegroup.change.RunningChanges;
+import io.rotamq.core.durablegroup.conversion.Cutover;
+import io.rotamq.core.durablegroup.conversion.ImportProgress;
+import io.rotamq.core.durablegroup.remote.ClusterGroup;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.OwnedPartitions;
 import io.rotamq.core.stream.OwnedSource;
 import io.rotamq.core.stream.Stream;
 import io.rotamq.core.stream.StreamShard;
-import io.rotamq.core.stream.change.RunningChanges;
-import io.rotamq.core.stream.conversion.Cutover;
-import io.rotamq.core.stream.conversion.ImportProgress;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.RecordRange;
@@ -28,7 +29,6 @@ import io.rotamq.core.stream.peer.PeerMessage.Request;
 import io.rotamq.core.stream.peer.PeerMessage.Sizes;
 import io.rotamq.core.stream.peer.StreamPeer;
 import io.rotamq.core.stream.peer.StreamPeers;
-import io.rotamq.core.stream.remote.ClusterGroup;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

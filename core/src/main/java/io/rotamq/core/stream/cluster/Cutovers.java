@@ -1,6 +1,6 @@
 package io.rotamq.core.stream.cluster;
 
-import io.rotamq.core.stream.conversion.Cutover;
+import io.rotamq.core.durablegroup.conversion.Cutover;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.peer.Decoder;

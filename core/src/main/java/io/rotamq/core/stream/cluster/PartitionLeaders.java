@@ -1,9 +1,9 @@
 package io.rotamq.core.stream.cluster;
 
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.cluster.replica.Slots;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.StoreException;
-import io.rotamq.core.replica.Slots;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.OwnedPartitions;
 import io.rotamq.core.stream.log.OperationQueue;
 import io.rotamq.core.stream.log.Partition;

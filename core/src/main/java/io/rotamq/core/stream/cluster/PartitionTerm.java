@@ -1,10 +1,10 @@
 package io.rotamq.core.stream.cluster;
 
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.cluster.replica.Slots;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.LogSubject;
-import io.rotamq.core.replica.Slots;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.log.OwnedLog;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;

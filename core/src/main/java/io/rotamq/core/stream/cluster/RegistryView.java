@@ -1,10 +1,10 @@
 package io.rotamq.core.stream.cluster;
 
 import io.rotamq.core.cluster.Cluster;
-import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.registry.NodeRecord;
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.RegistryKey;
+import io.rotamq.core.cluster.registry.NodeRecord;
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.cluster.registry.RegistryKey;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.core.stream.catalog.ClusterCatalog;
 import java.util.List;

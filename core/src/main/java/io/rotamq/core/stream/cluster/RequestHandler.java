@@ -1,12 +1,13 @@
 package io.rotamq.core.stream.cluster;
 
+import io.rotamq.core.durablegroup.conversion.BacklogImports;
+import io.rotamq.core.durablegroup.seek.SeekRequest;
+import io.rotamq.core.job.deadletter.queue.DeadLetterRequest;
+import io.rotamq.core.job.request.JobRequest;
 import io.rotamq.core.stream.OwnedPartitions;
-import io.rotamq.core.stream.conversion.BacklogImports;
-import io.rotamq.core.stream.deadletter.DeadLetterRequest;
 import io.rotamq.core.stream.delay.DelayedRequest;
 import io.rotamq.core.stream.gate.GapRequest;
 import io.rotamq.core.stream.gate.IdQuery;
-import io.rotamq.core.stream.jobs.JobRequest;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.GroupDefinition;
@@ -18,7 +19,6 @@ import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;
 import io.rotamq.core.stream.peer.StatusCodec;
 import io.rotamq.core.stream.purge.PurgeRequest;
-import io.rotamq.core.stream.seek.SeekRequest;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -1,16 +1,16 @@
 package io.rotamq.core.stream.cluster;
 
+import io.rotamq.core.durablegroup.binding.GroupBinding;
+import io.rotamq.core.durablegroup.change.RunningChanges;
+import io.rotamq.core.durablegroup.conversion.Cutover;
+import io.rotamq.core.durablegroup.remote.ClusterGroup;
 import io.rotamq.core.stream.CatalogRecord;
 import io.rotamq.core.stream.Streams;
-import io.rotamq.core.stream.binding.GroupBinding;
 import io.rotamq.core.stream.catalog.CatalogVersion;
-import io.rotamq.core.stream.change.RunningChanges;
-import io.rotamq.core.stream.conversion.Cutover;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.StreamDefinition;
-import io.rotamq.core.stream.remote.ClusterGroup;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

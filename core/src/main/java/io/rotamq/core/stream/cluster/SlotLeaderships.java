@@ -1,7 +1,7 @@
 package io.rotamq.core.stream.cluster;
 
-import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.replica.Slots;
+import io.rotamq.core.cluster.replica.Slots;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.SlotMap.Place;
 import io.rotamq.core.stream.model.StreamDefinition;

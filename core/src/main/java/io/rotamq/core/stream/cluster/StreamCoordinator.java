@@ -2,9 +2,9 @@ package io.rotamq.core.stream.cluster;
 
 import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterPorts;
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.cluster.replica.Slots;
 import io.rotamq.core.port.Store;
-import io.rotamq.core.replica.Slots;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.core.stream.catalog.ClusterCatalog;

@@ -1,6 +1,6 @@
 package io.rotamq.core.stream.cluster;
 
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.loop.EventLoop;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

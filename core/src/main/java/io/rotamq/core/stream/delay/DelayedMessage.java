@@ -1,10 +1,10 @@
 package io.rotamq.core.stream.delay;
 
+import io.rotamq.core.admin.trace.TraceEvent.Field;
+import io.rotamq.core.admin.trace.TraceEvent.Step;
+import io.rotamq.core.admin.trace.Tracer;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.trace.TraceEvent.Field;
-import io.rotamq.core.trace.TraceEvent.Step;
-import io.rotamq.core.trace.Tracer;
 import io.rotamq.mqtt.Publish;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.rotamq.core.stream.delay;
 
+import io.rotamq.core.admin.trace.TraceEvent.Step;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.Meter;
 import io.rotamq.core.stream.model.Callback;
-import io.rotamq.core.trace.TraceEvent.Step;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,18 +1,18 @@
 package io.rotamq.core.stream.delay;
 
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.admin.trace.TraceEvent.Step;
+import io.rotamq.core.admin.trace.Tracer;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.log.AppendFilter;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.log.RowTable;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.trace.TraceEvent.Step;
-import io.rotamq.core.trace.Tracer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package io.rotamq.core.stream.delay;
 
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.admin.trace.TraceEvent.Step;
+import io.rotamq.core.admin.trace.Tracer;
 import io.rotamq.core.port.Counter;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.delay.DelayedSink.Outcome;
 import io.rotamq.core.stream.model.Callback;
-import io.rotamq.core.trace.TraceEvent.Step;
-import io.rotamq.core.trace.Tracer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

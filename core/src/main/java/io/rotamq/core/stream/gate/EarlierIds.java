@@ -1,7 +1,7 @@
 package io.rotamq.core.stream.gate;
 
-import io.rotamq.core.strategy.RoutingKeys;
-import io.rotamq.core.stream.failure.JobId;
+import io.rotamq.core.job.failure.JobId;
+import io.rotamq.core.plaingroup.strategy.RoutingKeys;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;

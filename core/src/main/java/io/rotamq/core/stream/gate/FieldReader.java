@@ -2,8 +2,8 @@ package io.rotamq.core.stream.gate;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.core.json.JsonPath;
-import io.rotamq.core.json.JsonScanner;
+import io.rotamq.core.publish.json.JsonPath;
+import io.rotamq.core.publish.json.JsonScanner;
 import io.rotamq.core.stream.model.FieldSource;
 import io.rotamq.core.stream.model.GateOptions.Sequence;
 import io.rotamq.core.stream.model.StreamRecord;

@@ -1,15 +1,15 @@
 package io.rotamq.core.stream.gate;
 
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.admin.trace.EventBuilder;
+import io.rotamq.core.admin.trace.TraceEvent.Field;
+import io.rotamq.core.admin.trace.TraceEvent.Step;
+import io.rotamq.core.admin.trace.Tracer;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.model.GateFigure;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.core.trace.EventBuilder;
-import io.rotamq.core.trace.TraceEvent.Field;
-import io.rotamq.core.trace.TraceEvent.Step;
-import io.rotamq.core.trace.Tracer;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package io.rotamq.core.stream.gate;
 
+import io.rotamq.core.job.retry.DeadLetterSink;
 import io.rotamq.core.port.Log;
-import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.stream.log.AppendFilter;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.log.RowTable;

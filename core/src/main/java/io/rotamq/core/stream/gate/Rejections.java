@@ -1,8 +1,8 @@
 package io.rotamq.core.stream.gate;
 
+import io.rotamq.core.job.retry.DeadLetterSink;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.Log;
-import io.rotamq.core.retry.DeadLetterSink;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.GateFigure;
 import io.rotamq.core.stream.model.GateOptions;

@@ -1,7 +1,7 @@
 package io.rotamq.core.stream.gate;
 
-import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.retry.DeadLetterSink;
+import io.rotamq.core.job.retry.DeadLetterSink;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.GateFigure;

@@ -1,7 +1,7 @@
 package io.rotamq.core.stream.log;
 
-import io.rotamq.core.durable.AnsweredPublishes;
 import io.rotamq.core.port.Log;
+import io.rotamq.core.store.AnsweredPublishes;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package io.rotamq.core.stream.log;
 
+import io.rotamq.core.plaingroup.strategy.RoutingKeys;
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.core.strategy.RoutingKeys;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.KeySample;
 import io.rotamq.core.stream.model.StreamDefinition;

@@ -1,6 +1,6 @@
 package io.rotamq.core.stream.log;
 
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.model.Callback;
 import java.util.ArrayDeque;
 import java.util.Deque;

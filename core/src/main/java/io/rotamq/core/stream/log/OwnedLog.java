@@ -1,9 +1,9 @@
 package io.rotamq.core.stream.log;
 
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.job.retry.DeadLetter;
 import io.rotamq.core.port.Log;
 import io.rotamq.core.port.Store;
-import io.rotamq.core.retry.DeadLetter;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;

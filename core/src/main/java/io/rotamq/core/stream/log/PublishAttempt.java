@@ -1,6 +1,6 @@
 package io.rotamq.core.stream.log;
 
-import io.rotamq.core.durable.AnsweredPublishes;
+import io.rotamq.core.store.AnsweredPublishes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.rotamq.core.stream.log;
 
-import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Log;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamException;
 import java.util.ArrayDeque;

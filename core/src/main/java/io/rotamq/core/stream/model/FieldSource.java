@@ -1,6 +1,6 @@
 package io.rotamq.core.stream.model;
 
-import io.rotamq.core.json.JsonPath;
+import io.rotamq.core.publish.json.JsonPath;
 import java.util.Locale;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package io.rotamq.core.stream.model;
 
-import io.rotamq.core.stream.idle.WorkerActivity;
+import io.rotamq.core.worker.idle.WorkerActivity;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

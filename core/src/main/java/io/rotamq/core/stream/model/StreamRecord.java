@@ -2,9 +2,9 @@ package io.rotamq.core.stream.model;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.core.strategy.Message;
-import io.rotamq.core.strategy.Publisher;
-import io.rotamq.core.strategy.RoutingKeys;
+import io.rotamq.core.plaingroup.strategy.Message;
+import io.rotamq.core.plaingroup.strategy.Publisher;
+import io.rotamq.core.plaingroup.strategy.RoutingKeys;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.ByteBuffer;

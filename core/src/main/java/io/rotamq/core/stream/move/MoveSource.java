@@ -1,7 +1,7 @@
 package io.rotamq.core.stream.move;
 
-import io.rotamq.core.loop.EventLoop;
 import io.rotamq.core.port.Log;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.log.OperationQueue;
 import io.rotamq.core.stream.log.OwnedLog;
 import io.rotamq.core.stream.log.Partition;

@@ -1,6 +1,6 @@
 package io.rotamq.core.stream.move;
 
-import io.rotamq.core.strategy.Rendezvous;
+import io.rotamq.core.plaingroup.strategy.Rendezvous;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.SlotMap;
@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  * changed. Every busy slot commits Raft entries of its own, so it keeps to the first slots, one per
  * node, which have different leaders.
  *
- * @param count see {@link io.rotamq.core.replica.Slots#count}
+ * @param count see {@link io.rotamq.core.cluster.replica.Slots#count}
  * @param limit how many slots the cluster may have
  */
 public record SlotPlanner(int count, int limit, int nodes) {

@@ -1,10 +1,10 @@
 package io.rotamq.core.stream.peer;
 
-import io.rotamq.core.job.JobResult;
 import io.rotamq.core.stream.peer.PeerMessage.Attempt;
 import io.rotamq.core.stream.peer.PeerMessage.AttemptResult;
 import io.rotamq.core.stream.peer.PeerMessage.AttemptResults;
 import io.rotamq.core.stream.peer.PeerMessage.RunningAttempts;
+import io.rotamq.core.worker.JobResult;
 
 /** Encodes {@link RunningAttempts} and {@link AttemptResults}, which earlier releases ignore. */
 final class AttemptCodec {

@@ -1,6 +1,6 @@
 package io.rotamq.core.stream.peer;
 
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.port.loop.EventLoop;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**

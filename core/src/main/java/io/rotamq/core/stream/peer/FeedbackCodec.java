@@ -1,10 +1,10 @@
 package io.rotamq.core.stream.peer;
 
-import io.rotamq.core.job.JobResult;
-import io.rotamq.core.job.JobResult.Kind;
 import io.rotamq.core.stream.peer.PeerMessage.Allowance;
 import io.rotamq.core.stream.peer.PeerMessage.Feedback;
 import io.rotamq.core.stream.peer.PeerMessage.Settlement;
+import io.rotamq.core.worker.JobResult;
+import io.rotamq.core.worker.JobResult.Kind;
 import java.util.List;
 
 /**

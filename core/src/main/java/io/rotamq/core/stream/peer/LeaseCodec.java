@@ -1,11 +1,11 @@
 package io.rotamq.core.stream.peer;
 
-import io.rotamq.core.job.JobName;
-import io.rotamq.core.stream.lease.LeaseConfirmation;
-import io.rotamq.core.stream.lease.LeaseId;
-import io.rotamq.core.stream.lease.LeaseReport;
 import io.rotamq.core.stream.peer.PeerMessage.LeaseConfirmed;
 import io.rotamq.core.stream.peer.PeerMessage.LeaseReported;
+import io.rotamq.core.worker.JobName;
+import io.rotamq.core.worker.lease.LeaseConfirmation;
+import io.rotamq.core.worker.lease.LeaseId;
+import io.rotamq.core.worker.lease.LeaseReport;
 
 /** Encodes {@link LeaseReported} and {@link LeaseConfirmed}. */
 final class LeaseCodec {

@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.peer;
 
-import io.rotamq.core.stream.lease.LeaseId;
 import io.rotamq.core.stream.log.PublishAttempt;
 import io.rotamq.core.stream.model.Placement;
 import io.rotamq.core.stream.model.StreamException;
@@ -30,6 +29,7 @@ import io.rotamq.core.stream.peer.PeerMessage.Sizes;
 import io.rotamq.core.stream.peer.PeerMessage.Superseded;
 import io.rotamq.core.stream.peer.PeerMessage.WorkerInfo;
 import io.rotamq.core.stream.peer.PeerMessage.Workers;
+import io.rotamq.core.worker.lease.LeaseId;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.ByteBuffer;

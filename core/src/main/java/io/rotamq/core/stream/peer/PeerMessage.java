@@ -1,13 +1,13 @@
 package io.rotamq.core.stream.peer;
 
-import io.rotamq.core.job.JobResult;
-import io.rotamq.core.stream.lease.LeaseConfirmation;
-import io.rotamq.core.stream.lease.LeaseId;
-import io.rotamq.core.stream.lease.LeaseReport;
 import io.rotamq.core.stream.model.Placement;
 import io.rotamq.core.stream.model.RecordRange;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamStatus;
+import io.rotamq.core.worker.JobResult;
+import io.rotamq.core.worker.lease.LeaseConfirmation;
+import io.rotamq.core.worker.lease.LeaseId;
+import io.rotamq.core.worker.lease.LeaseReport;
 import io.rotamq.mqtt.Publish;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

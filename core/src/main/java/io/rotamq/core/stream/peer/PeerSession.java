@@ -1,8 +1,8 @@
 package io.rotamq.core.stream.peer;
 
-import io.rotamq.core.link.Channels;
-import io.rotamq.core.link.Link;
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.cluster.link.Channels;
+import io.rotamq.core.cluster.link.Link;
+import io.rotamq.core.port.loop.EventLoop;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.atomic.AtomicLong;

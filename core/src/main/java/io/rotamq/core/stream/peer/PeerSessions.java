@@ -1,10 +1,10 @@
 package io.rotamq.core.stream.peer;
 
-import io.rotamq.core.link.Channels;
-import io.rotamq.core.link.Link;
-import io.rotamq.core.loop.EventLoop;
+import io.rotamq.core.cluster.link.Channels;
+import io.rotamq.core.cluster.link.Link;
 import io.rotamq.core.port.EventType;
 import io.rotamq.core.port.LogSubject;
+import io.rotamq.core.port.loop.EventLoop;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package io.rotamq.core.stream.peer;
 
-import io.rotamq.core.stream.idle.WorkerActivity;
 import io.rotamq.core.stream.model.GateFigure;
 import io.rotamq.core.stream.model.GroupCounter;
 import io.rotamq.core.stream.model.GroupStatus;
@@ -14,6 +13,7 @@ import io.rotamq.core.stream.model.RecordRange;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.core.stream.model.StreamStatus.PartitionStatus;
+import io.rotamq.core.worker.idle.WorkerActivity;
 import java.math.BigInteger;
 import java.util.EnumMap;
 import java.util.HashMap;

@@ -2,10 +2,10 @@ package io.rotamq.core.stream.purge;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rotamq.core.retry.DeadLetter;
-import io.rotamq.core.strategy.RoutingKeys;
-import io.rotamq.core.stream.dispatch.DeadLetters;
-import io.rotamq.core.stream.dispatch.PartitionJobs;
+import io.rotamq.core.durablegroup.DeadLetters;
+import io.rotamq.core.durablegroup.PartitionJobs;
+import io.rotamq.core.job.retry.DeadLetter;
+import io.rotamq.core.plaingroup.strategy.RoutingKeys;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.Catalog;

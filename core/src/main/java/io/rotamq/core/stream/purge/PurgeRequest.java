@@ -1,6 +1,6 @@
 package io.rotamq.core.stream.purge;
 
-import io.rotamq.core.choice.RoutingKeyText;
+import io.rotamq.core.plaingroup.choice.RoutingKeyText;
 import io.rotamq.core.port.RoutingKey;
 import io.rotamq.core.stream.peer.Decoder;
 import io.rotamq.core.stream.peer.Encoder;

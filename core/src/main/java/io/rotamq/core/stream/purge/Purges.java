@@ -1,8 +1,8 @@
 package io.rotamq.core.stream.purge;
 
-import io.rotamq.core.loop.EventLoop;
-import io.rotamq.core.stream.dispatch.DurableGroup;
-import io.rotamq.core.stream.dispatch.PartitionJobs;
+import io.rotamq.core.durablegroup.DurableGroup;
+import io.rotamq.core.durablegroup.PartitionJobs;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.stream.log.Partition;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamRecord;

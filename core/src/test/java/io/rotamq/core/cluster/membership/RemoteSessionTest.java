@@ -3,8 +3,8 @@ package io.rotamq.core.cluster.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.cluster.membership.RemoteSession.Effect;
-import io.rotamq.core.registry.NodeRecord;
-import io.rotamq.core.registry.WorkerRecord;
+import io.rotamq.core.cluster.registry.NodeRecord;
+import io.rotamq.core.cluster.registry.WorkerRecord;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
 package io.rotamq.core.cluster.simulation;
 
 import io.rotamq.core.NodeInternals;
+import io.rotamq.core.cluster.registry.RegistryKey;
 import io.rotamq.core.cluster.simulation.Device.Wanted;
-import io.rotamq.core.registry.RegistryKey;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

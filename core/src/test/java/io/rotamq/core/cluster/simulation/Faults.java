@@ -2,8 +2,8 @@ package io.rotamq.core.cluster.simulation;
 
 import io.rotamq.core.NodeInternals;
 import io.rotamq.core.cluster.SimRegistries;
+import io.rotamq.core.cluster.registry.RegistryKey;
 import io.rotamq.core.cluster.simulation.Plan.Fault;
-import io.rotamq.core.registry.RegistryKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

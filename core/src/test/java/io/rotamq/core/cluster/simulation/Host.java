@@ -2,11 +2,11 @@ package io.rotamq.core.cluster.simulation;
 
 import io.rotamq.core.Node;
 import io.rotamq.core.NodeInternals;
-import io.rotamq.core.adoption.Fencing;
 import io.rotamq.core.cluster.ClusterPorts;
 import io.rotamq.core.cluster.ClusterSettings;
 import io.rotamq.core.cluster.SimRegistry;
-import io.rotamq.core.paging.TinyPages;
+import io.rotamq.core.cluster.adoption.Fencing;
+import io.rotamq.core.memory.paging.TinyPages;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Clock;

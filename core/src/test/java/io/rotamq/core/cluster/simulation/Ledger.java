@@ -1,11 +1,11 @@
 package io.rotamq.core.cluster.simulation;
 
+import io.rotamq.core.cluster.link.ForwardedMessage;
+import io.rotamq.core.cluster.link.Frame;
 import io.rotamq.core.cluster.simulation.Messages.Due;
 import io.rotamq.core.cluster.simulation.Messages.Message;
 import io.rotamq.core.cluster.simulation.Messages.Reception;
 import io.rotamq.core.cluster.simulation.SimConnection.Arrival;
-import io.rotamq.core.link.ForwardedMessage;
-import io.rotamq.core.link.Frame;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.mqtt.Packet;

@@ -1,7 +1,7 @@
 package io.rotamq.core.cluster.simulation;
 
+import io.rotamq.core.cluster.link.Frame;
 import io.rotamq.core.cluster.simulation.Plan.Fault;
-import io.rotamq.core.link.Frame;
 
 /** Is told what happens to machines, just before it does. */
 interface NodeObserver {

@@ -1,12 +1,12 @@
 package io.rotamq.core.cluster.simulation;
 
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.cluster.registry.RegistryKey;
 import io.rotamq.core.cluster.simulation.Messages.Message;
 import io.rotamq.core.cluster.simulation.Messages.Reception;
 import io.rotamq.core.cluster.simulation.SimConnection.Arrival;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.GroupSettings.StrategyName;
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.RegistryKey;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;

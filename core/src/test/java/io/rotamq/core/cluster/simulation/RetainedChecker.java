@@ -1,12 +1,12 @@
 package io.rotamq.core.cluster.simulation;
 
 import io.rotamq.core.NodeInternals;
+import io.rotamq.core.cluster.link.Frame;
+import io.rotamq.core.cluster.link.Frame.Version;
 import io.rotamq.core.cluster.simulation.Device.Wanted;
 import io.rotamq.core.cluster.simulation.Messages.Message;
 import io.rotamq.core.cluster.simulation.Messages.Reception;
 import io.rotamq.core.cluster.simulation.SimConnection.Arrival;
-import io.rotamq.core.link.Frame;
-import io.rotamq.core.link.Frame.Version;
 import io.rotamq.mqtt.Packet;
 import io.rotamq.mqtt.Publish;
 import java.util.ArrayList;

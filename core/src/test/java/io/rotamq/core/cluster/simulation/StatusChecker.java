@@ -1,13 +1,13 @@
 package io.rotamq.core.cluster.simulation;
 
 import io.rotamq.core.NodeInternals;
+import io.rotamq.core.cluster.link.Frame;
+import io.rotamq.core.cluster.link.Frame.Version;
+import io.rotamq.core.cluster.registry.RegistryKey;
 import io.rotamq.core.cluster.simulation.Messages.Message;
 import io.rotamq.core.cluster.simulation.Messages.Reception;
 import io.rotamq.core.cluster.simulation.SimConnection.Arrival;
-import io.rotamq.core.lifecycle.ReplacedStatus;
-import io.rotamq.core.link.Frame;
-import io.rotamq.core.link.Frame.Version;
-import io.rotamq.core.registry.RegistryKey;
+import io.rotamq.core.session.lifecycle.ReplacedStatus;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.Details;
 import io.rotamq.mqtt.Disconnect;

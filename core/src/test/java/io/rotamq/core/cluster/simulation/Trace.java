@@ -1,13 +1,13 @@
 package io.rotamq.core.cluster.simulation;
 
-import io.rotamq.core.durable.EarlierOwners;
-import io.rotamq.core.durable.MessageRecord;
-import io.rotamq.core.durable.PageTransfer;
-import io.rotamq.core.durable.SessionSnapshot;
-import io.rotamq.core.durable.SnapshotItems;
-import io.rotamq.core.link.ForwardedMessage;
-import io.rotamq.core.link.Frame;
-import io.rotamq.core.registry.Registry;
+import io.rotamq.core.cluster.link.ForwardedMessage;
+import io.rotamq.core.cluster.link.Frame;
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.store.EarlierOwners;
+import io.rotamq.core.store.MessageRecord;
+import io.rotamq.core.store.PageTransfer;
+import io.rotamq.core.store.SessionSnapshot;
+import io.rotamq.core.store.SnapshotItems;
 import io.rotamq.mqtt.Connack;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.Disconnect;

@@ -1,8 +1,8 @@
 package io.rotamq.core.cluster.simulation;
 
-import io.rotamq.core.durable.SnapshotItems;
-import io.rotamq.core.link.Frame;
-import io.rotamq.core.link.Link;
+import io.rotamq.core.cluster.link.Frame;
+import io.rotamq.core.cluster.link.Link;
+import io.rotamq.core.store.SnapshotItems;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

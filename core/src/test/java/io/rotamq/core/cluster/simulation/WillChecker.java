@@ -1,15 +1,15 @@
 package io.rotamq.core.cluster.simulation;
 
 import io.rotamq.core.NodeInternals;
+import io.rotamq.core.cluster.registry.RecordFields;
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.cluster.registry.RegistryKey;
 import io.rotamq.core.cluster.simulation.Device.Wanted;
 import io.rotamq.core.cluster.simulation.Messages.Message;
 import io.rotamq.core.cluster.simulation.Messages.Reception;
 import io.rotamq.core.cluster.simulation.Plan.Fault;
 import io.rotamq.core.cluster.simulation.SimConnection.Arrival;
 import io.rotamq.core.port.Counter;
-import io.rotamq.core.registry.RecordFields;
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.RegistryKey;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.Disconnect;
 import io.rotamq.mqtt.Packet;

@@ -2,11 +2,11 @@ package io.rotamq.core.cluster.simulation;
 
 import io.rotamq.core.cluster.SimNetwork;
 import io.rotamq.core.cluster.SimRegistries;
+import io.rotamq.core.cluster.registry.RecordFields;
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.cluster.registry.RegistryKey;
 import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
-import io.rotamq.core.registry.RecordFields;
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.RegistryKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;

@@ -3,7 +3,7 @@ package io.rotamq.core.stream.gate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.json.JsonScanner;
+import io.rotamq.core.publish.json.JsonScanner;
 import io.rotamq.core.stream.model.FieldSource;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.mqtt.Publish;

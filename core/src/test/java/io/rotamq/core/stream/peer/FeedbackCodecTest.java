@@ -2,11 +2,11 @@ package io.rotamq.core.stream.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.job.JobResult;
-import io.rotamq.core.job.JobResult.Kind;
 import io.rotamq.core.stream.peer.PeerMessage.Allowance;
 import io.rotamq.core.stream.peer.PeerMessage.Feedback;
 import io.rotamq.core.stream.peer.PeerMessage.Settlement;
+import io.rotamq.core.worker.JobResult;
+import io.rotamq.core.worker.JobResult.Kind;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,6 @@
 package io.rotamq.server.api.resource;
 
-import io.rotamq.core.client.Refusal;
+import io.rotamq.core.connection.client.Refusal;
 import io.rotamq.core.port.Operation;
 import io.rotamq.mqtt.ReasonCode;
 import java.time.Duration;

@@ -14,7 +14,7 @@ import io.rotamq.api.paging.PageCollector;
 import io.rotamq.api.paging.PageRequest;
 import io.rotamq.core.admin.NodeAdmin;
 import io.rotamq.core.admin.ShardAdmin;
-import io.rotamq.core.strategy.Message;
+import io.rotamq.core.plaingroup.strategy.Message;
 import io.rotamq.mqtt.topic.TopicFilter;
 import io.rotamq.mqtt.topic.TopicName;
 import java.util.List;

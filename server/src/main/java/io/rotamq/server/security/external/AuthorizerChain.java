@@ -2,8 +2,8 @@ package io.rotamq.server.security.external;
 
 import io.rotamq.config.settings.HttpSettings;
 import io.rotamq.config.settings.SecuritySettings;
-import io.rotamq.core.access.AccessRequest;
-import io.rotamq.core.access.ParsedRules;
+import io.rotamq.core.connection.access.AccessRequest;
+import io.rotamq.core.connection.access.ParsedRules;
 import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.topic.SubscriptionFilter;

@@ -3,8 +3,8 @@ package io.rotamq.server.security.external;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.config.settings.HttpSettings;
-import io.rotamq.core.access.LoginGrant;
-import io.rotamq.core.access.LoginMethod;
+import io.rotamq.core.connection.access.LoginGrant;
+import io.rotamq.core.connection.access.LoginMethod;
 import io.rotamq.core.port.Authenticator.Result;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.LoginRemedy;

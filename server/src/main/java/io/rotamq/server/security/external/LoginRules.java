@@ -1,6 +1,6 @@
 package io.rotamq.server.security.external;
 
-import io.rotamq.core.access.PeerCertificate;
+import io.rotamq.core.connection.access.PeerCertificate;
 import io.rotamq.core.port.Authorizer.Decision;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.topic.SubscriptionFilter;

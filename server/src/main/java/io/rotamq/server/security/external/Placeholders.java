@@ -1,7 +1,7 @@
 package io.rotamq.server.security.external;
 
 import io.netty.util.NetUtil;
-import io.rotamq.core.access.PeerCertificate;
+import io.rotamq.core.connection.access.PeerCertificate;
 import io.rotamq.core.port.ConnectionInfo;
 import java.net.InetAddress;
 import java.util.HashMap;

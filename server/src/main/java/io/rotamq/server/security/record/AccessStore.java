@@ -3,7 +3,7 @@ package io.rotamq.server.security.record;
 import io.rotamq.api.ApiException;
 import io.rotamq.api.Futures;
 import io.rotamq.core.cluster.Cluster;
-import io.rotamq.core.link.Channels;
+import io.rotamq.core.cluster.link.Channels;
 import io.rotamq.core.port.Clock;
 import io.rotamq.core.port.Store;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.rotamq.server.security.record;
 
 import io.rotamq.core.cluster.Cluster;
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.Registry.Entry;
-import io.rotamq.core.registry.RegistryKey;
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.cluster.registry.Registry.Entry;
+import io.rotamq.core.cluster.registry.RegistryKey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;

@@ -1,6 +1,6 @@
 package io.rotamq.server.security.record;
 
-import io.rotamq.core.access.PeerCertificate;
+import io.rotamq.core.connection.access.PeerCertificate;
 import java.math.BigInteger;
 import java.time.Instant;
 

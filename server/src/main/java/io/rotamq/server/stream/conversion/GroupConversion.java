@@ -8,7 +8,7 @@ import io.rotamq.config.sharing.OptionSettings;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
 import io.rotamq.core.port.RoutingKey;
-import io.rotamq.core.route.Routes;
+import io.rotamq.core.publish.route.Routes;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.DefaultDeadLetters;
 import io.rotamq.core.stream.model.GateOptions;

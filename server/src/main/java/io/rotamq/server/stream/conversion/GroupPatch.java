@@ -1,9 +1,9 @@
 package io.rotamq.server.stream.conversion;
 
 import io.rotamq.config.settings.StreamOptions;
+import io.rotamq.core.cluster.registry.NodeRecord;
 import io.rotamq.core.port.GroupOption;
 import io.rotamq.core.port.GroupSettings;
-import io.rotamq.core.registry.NodeRecord;
 import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.GroupType;

@@ -2,7 +2,7 @@ package io.rotamq.server.stream.lifecycle;
 
 import io.rotamq.config.lint.Problem;
 import io.rotamq.config.settings.StreamOptions;
-import io.rotamq.core.stream.change.OtherEdits;
+import io.rotamq.core.durablegroup.change.OtherEdits;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.SlotMap;
 import io.rotamq.core.stream.model.StreamDefinition;

@@ -1,9 +1,9 @@
 package io.rotamq.server.stream.lifecycle;
 
+import io.rotamq.core.cluster.replica.Slots;
 import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
-import io.rotamq.core.replica.Slots;
 import io.rotamq.storage.cold.ColdTier;
 import io.rotamq.storage.cold.ColdUsage;
 import io.rotamq.storage.cold.TieredStore;

@@ -2,7 +2,7 @@ package io.rotamq.server.api.resource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.client.Refusal;
+import io.rotamq.core.connection.client.Refusal;
 import io.rotamq.core.port.Operation;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.Arrays;

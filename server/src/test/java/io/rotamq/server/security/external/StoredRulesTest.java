@@ -2,8 +2,8 @@ package io.rotamq.server.security.external;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.access.LoginGrant;
-import io.rotamq.core.access.LoginMethod;
+import io.rotamq.core.connection.access.LoginGrant;
+import io.rotamq.core.connection.access.LoginMethod;
 import io.rotamq.core.port.Authorizer.Decision;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.Identity;

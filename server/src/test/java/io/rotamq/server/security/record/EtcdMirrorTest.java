@@ -2,8 +2,8 @@ package io.rotamq.server.security.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rotamq.core.registry.Registry;
-import io.rotamq.core.registry.RegistryKey;
+import io.rotamq.core.cluster.registry.Registry;
+import io.rotamq.core.cluster.registry.RegistryKey;
 import io.rotamq.server.clock.SteadyClock;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,0 @@
-/** What nodes with replicated stores add so that one can restart elsewhere and lose nothing. */
-@NullMarked
-package io.rotamq.core.adoption;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The node's memory budgets for messages and for sessions. */
-@NullMarked
-package io.rotamq.core.budget;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * The stored form of sessions, messages and backlogs: one class per kind of record, and the journal
- * in which a shard batches its writes and learns of their commit. Records contain only ids and
- * names that are valid on every node, never a shard index or a memory address.
- */
-@NullMarked
-package io.rotamq.core.durable;
-
-import org.jspecify.annotations.NullMarked;

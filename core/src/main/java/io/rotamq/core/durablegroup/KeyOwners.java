@@ -1,0 +1,118 @@
+package io.rotamq.core.durablegroup;
+
+import io.rotamq.core.durablegroup.keys.DeferredRecords;
+import io.rotamq.core.plaingroup.strategy.KeyFilter;
+import io.rotamq.core.plaingroup.strategy.Rendezvous;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Says whose a key is, for one set of workers. Under the affinity {@code hash} each worker is an
+ * owner. Under {@code none} a key's owner is all workers that accept it: there is one for each
+ * distinct key filter, and one is added for each overlap of filters that a key turns up in.
+ */
+final class KeyOwners {
+    /** Beyond so many, a key in a further overlap goes to the workers of its first filter. */
+    private static final int MAX_OVERLAPS = 256;
+
+    private final List<WorkerState> workers;
+    private final boolean anyFreeWorker;
+    private final List<KeyOwner> owners = new ArrayList<>();
+
+    /** Under {@code none}, those of the first owners. */
+    private final List<KeyFilter> filters = new ArrayList<>();
+
+    private final Map<BitSet, Integer> overlaps = new HashMap<>();
+
+    KeyOwners(List<WorkerState> workers, boolean anyFreeWorker) {
+        this.workers = workers;
+        this.anyFreeWorker = anyFreeWorker;
+        if (!anyFreeWorker) {
+            workers.forEach(each -> owners.add(new KeyOwner(List.of(each))));
+            return;
+        }
+        Map<Set<String>, List<WorkerState>> byFilter = new LinkedHashMap<>();
+        for (WorkerState each : workers) {
+            byFilter.computeIfAbsent(Set.copyOf(each.worker.keys().globs()), _ -> new ArrayList<>())
+                    .add(each);
+        }
+        for (List<WorkerState> alike : byFilter.values()) {
+            filters.add(alike.getFirst().worker.keys());
+            owners.add(new KeyOwner(alike));
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the same list means no change
+    boolean isOf(List<WorkerState> current, boolean anyFree) {
+        return workers == current && anyFreeWorker == anyFree;
+    }
+
+    /** Whether the affinity is {@code none}. */
+    boolean anyFreeWorker() {
+        return anyFreeWorker;
+    }
+
+    /** It may grow with each call of {@link #indexOf}. */
+    int size() {
+        return owners.size();
+    }
+
+    KeyOwner get(int index) {
+        return owners.get(index);
+    }
+
+    /** The index of the key's owner; {@link DeferredRecords#NO_OWNER} if no filter matches. */
+    int indexOf(String key) {
+        return anyFreeWorker ? byFilters(key) : byHash(key);
+    }
+
+    private int byHash(String key) {
+        long hash = Rendezvous.hash(key);
+        int owner = DeferredRecords.NO_OWNER;
+        long greatest = Long.MIN_VALUE;
+        for (int i = 0; i < workers.size(); i++) {
+            WorkerState each = workers.get(i);
+            long weight = Rendezvous.weight(hash, each.hash);
+            if (weight >= greatest && each.worker.keys().matches(key)) {
+                owner = i;
+                greatest = weight;
+            }
+        }
+        return owner;
+    }
+
+    private int byFilters(String key) {
+        int first = DeferredRecords.NO_OWNER;
+        BitSet overlap = null;
+        for (int i = 0; i < filters.size(); i++) {
+            if (!filters.get(i).matches(key)) {
+                continue;
+            }
+            if (first < 0) {
+                first = i;
+            } else {
+                overlap = overlap == null ? new BitSet() : overlap;
+                overlap.set(first);
+                overlap.set(i);
+            }
+        }
+        if (overlap == null) {
+            return first;
+        }
+        return overlaps.size() < MAX_OVERLAPS
+                ? overlaps.computeIfAbsent(overlap, this::add)
+                : overlaps.getOrDefault(overlap, first);
+    }
+
+    private int add(BitSet overlap) {
+        List<WorkerState> all = new ArrayList<>();
+        overlap.stream().forEach(index -> all.addAll(owners.get(index).workers()));
+        owners.add(new KeyOwner(all));
+        return owners.size() - 1;
+    }
+}

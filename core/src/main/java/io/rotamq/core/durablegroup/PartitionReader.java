@@ -1,0 +1,488 @@
+package io.rotamq.core.durablegroup;
+
+import io.rotamq.core.durablegroup.parking.JobParker;
+import io.rotamq.core.durablegroup.parking.ParkedJobs;
+import io.rotamq.core.durablegroup.seek.DroppedJobs;
+import io.rotamq.core.durablegroup.seek.ReplayedRange;
+import io.rotamq.core.job.failure.FailingJobs;
+import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.Log;
+import io.rotamq.core.stream.log.FetchSize;
+import io.rotamq.core.stream.log.Partition;
+import io.rotamq.core.stream.model.Callback;
+import io.rotamq.core.stream.model.GroupCounter;
+import io.rotamq.core.stream.model.GroupDefinition;
+import io.rotamq.core.stream.model.Position;
+import io.rotamq.core.stream.model.StreamException;
+import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.core.worker.progress.PartitionProgress;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads one partition for one group, and saves its cursor there. */
+final class PartitionReader {
+    static final long RETRY_MILLIS = 1_000;
+
+    /** After so long without an answer from the cold tier, other jobs go first. */
+    private static final long OVERDUE_MILLIS = 2_000;
+
+    /** Records passed over in one call, so that a narrow filter cannot occupy the shard. */
+    private static final int MAX_SKIPPED = 256;
+
+    /** A large cursor is saved less often. */
+    private static final int SAVED_BYTES_PER_MILLI = 256;
+
+    final Partition partition;
+    final Cursor cursor;
+    final StoredRetries delays;
+    final FailingJobs failing;
+    final ParkedJobs parked;
+    final PartitionProgress progress;
+    final DroppedJobs dropped;
+    private final JobParker parker;
+    private final GroupContext context;
+
+    /** Apart, so that the cold tier delays no local record. */
+    private final Fetcher local = new Fetcher();
+
+    private final Fetcher cold = new Fetcher();
+    private final FetchSize full = new FetchSize(() -> 0);
+
+    private boolean saving;
+    private long savedRevision = -1;
+    private long savedPosition;
+    private long savedNext;
+    private long savedFirst;
+    private long nextSave = Long.MIN_VALUE;
+    private long firstUndelayed;
+    private final RecordAge oldest = new RecordAge();
+    private final RecordAge oldestWaiting = new RecordAge();
+
+    PartitionReader(GroupContext context, Partition partition, Cursor cursor) {
+        this.context = context;
+        this.partition = partition;
+        this.cursor = cursor;
+        this.failing = new FailingJobs(context, partition.log(), cursor::isFinished);
+        this.delays = new StoredRetries(context, partition, cursor, failing);
+        this.progress =
+                new PartitionProgress(
+                        partition,
+                        new PartitionProgress.Group(
+                                context.groupId(), context.streamId(), context.partitions()),
+                        cursor,
+                        context.loop.clock().wallMillis());
+        cursor.onFinished(failing::finished);
+        this.dropped = new DroppedJobs(partition.log(), context.definition().id());
+        this.parked = new ParkedJobs(partition, context.definition().id(), cursor.unacknowledged);
+        this.parker = new JobParker(parked, context.parking, context.loop, context::storageFailed);
+    }
+
+    /**
+     * The next unread record for this group, at the cursor's peeked offset; null if there is none
+     * now.
+     *
+     * @param fetched run when a record that had to be fetched is in the cache
+     */
+    @Nullable StreamRecord peek(Runnable fetched) {
+        GroupDefinition definition = context.definition();
+        for (int skipped = 0; skipped < MAX_SKIPPED; skipped++) {
+            long offset = cursor.peek();
+            if (offset < end() && partition.purged().contains(offset)) {
+                cursor.skip();
+                continue;
+            }
+            StreamRecord record = offset < end() ? load(offset, fetched) : null;
+            if (record == null) {
+                return null;
+            }
+            if (record.isFor(definition.id())
+                    && definition.filter().matches(record.topic())
+                    && !cursor.wasFinished(record)
+                    && !cursor.replayed.repeats(record, partition, context.streamId())
+                    && !dropIfExpired(record)) {
+                return record;
+            }
+            cursor.skip();
+        }
+        context.wake.run();
+        return null;
+    }
+
+    /** Where the group's jobs end. Those after a change are in another stream. */
+    long end() {
+        long end = partition.end();
+        GroupDefinition definition = context.definition();
+        return definition.change() == null
+                ? end
+                : Math.max(cursor.next(), definition.endIn(partition.index(), end));
+    }
+
+    /** The record, or null while it is being fetched. */
+    @Nullable StreamRecord load(long offset, Runnable fetched) {
+        return load(offset, full, fetched);
+    }
+
+    /** The same with fetches of that size, except from the cold tier. */
+    @Nullable StreamRecord load(long offset, FetchSize size, Runnable fetched) {
+        StreamRecord record = partition.cached(offset);
+        if (record == null && isCold(offset)) {
+            cold.fetch(offset, full, fetched);
+        } else if (record == null) {
+            local.fetch(offset, size, fetched);
+        }
+        return record;
+    }
+
+    /**
+     * Whether a record that {@link #load} lacks is in a cold tier that fails or does not answer.
+     */
+    boolean isUnreadable(long offset) {
+        return cold.stalled && isCold(offset);
+    }
+
+    boolean isCold(long offset) {
+        return offset < partition.log().offloadedBefore() && !cursor.isParked(offset);
+    }
+
+    /** Fetches from one tier, one read at a time. */
+    private final class Fetcher {
+        /** Numbers the reads. */
+        private long begun;
+
+        private boolean busy;
+
+        /** From a read that fails or is overdue until one succeeds. */
+        private boolean stalled;
+
+        void fetch(long offset, FetchSize size, Runnable fetched) {
+            if (busy) {
+                return;
+            }
+            busy = true;
+            long read = ++begun;
+            Runnable resume =
+                    () -> {
+                        busy = false;
+                        fetched.run();
+                    };
+            Consumer<StreamException> retry =
+                    problem -> {
+                        stall(read);
+                        context.storageFailed(problem);
+                        context.after(RETRY_MILLIS, resume);
+                    };
+            boolean wasParked = cursor.isParked(offset);
+            Callback<Integer> ended =
+                    Callback.of(
+                            _ -> {
+                                boolean gone =
+                                        wasParked
+                                                ? !cursor.isParked(offset)
+                                                : offset < partition.start();
+                                if (gone || partition.cached(offset) != null) {
+                                    stalled = false;
+                                    resume.run();
+                                } else {
+                                    retry.accept(missing(offset));
+                                }
+                            },
+                            retry);
+            if (isCold(offset)) {
+                context.after(OVERDUE_MILLIS, () -> stall(read));
+            }
+            if (wasParked) {
+                parked.fetch(offset, ended);
+            } else {
+                partition.fetch(offset, size, ended);
+            }
+        }
+
+        private void stall(long read) {
+            if (busy && read == begun && !stalled) {
+                stalled = true;
+                context.wake.run();
+            }
+        }
+    }
+
+    private StreamException missing(long offset) {
+        return StreamException.unavailable(
+                "offset " + offset + " is missing from partition " + partition.index());
+    }
+
+    /** As {@link Partition#read}, but parked jobs are found too. */
+    void read(long from, int max, Callback<List<StreamRecord>> then) {
+        if (!isInRows(from)) {
+            partition.read(
+                    from, max, then.after(found -> readAgainIfParked(from, max, found, then)));
+            return;
+        }
+        parked.read(
+                from,
+                max,
+                then.after(
+                        found -> {
+                            if (found.isEmpty()) {
+                                partition.read(from, max, then);
+                            } else {
+                                then.done(found);
+                            }
+                        }));
+    }
+
+    private boolean isInRows(long from) {
+        return cursor.isParked(from) || (from < partition.start() && parked.next(from) >= 0);
+    }
+
+    /** Jobs may have been parked, and their records removed, during the read. */
+    private void readAgainIfParked(
+            long from, int max, List<StreamRecord> found, Callback<List<StreamRecord>> then) {
+        if (isInRows(from)) {
+            read(from, max, then);
+        } else {
+            then.done(found);
+        }
+    }
+
+    /** As {@link Partition#recordAt}, but parked jobs are found too. */
+    void recordAt(long offset, Callback<Optional<StreamRecord>> then) {
+        StreamRecord known = partition.cached(offset);
+        if (known != null || offset >= partition.end()) {
+            then.done(Optional.ofNullable(known));
+        } else {
+            read(offset, 1, then.after(records -> then.done(records.stream().findFirst())));
+        }
+    }
+
+    /** As {@link Partition#resolve}, but parked jobs before the start of the log count too. */
+    void resolve(Position position, Callback<Long> then) {
+        Position absolute = Position.absolute(position, context.loop.clock().wallMillis());
+        partition.resolve(
+                absolute,
+                then.after(
+                        offset -> {
+                            if (offset > partition.start()) {
+                                then.done(offset);
+                                return;
+                            }
+                            switch (absolute) {
+                                case Position.Earliest() -> then.done(0L);
+                                case Position.Offset(long at) ->
+                                        then.done(Math.clamp(at, 0, offset));
+                                case Position.Time(long at) -> parked.search(at, offset, then);
+                                case Position.Latest _, Position.Ago _ -> then.done(offset);
+                            }
+                        }));
+    }
+
+    /** Counts the record if its Message Expiry Interval has passed [MQTT-3.3.2-5]. */
+    boolean dropIfExpired(StreamRecord record) {
+        boolean expired = context.remainingExpiry(record) == 0;
+        if (expired) {
+            context.drop(
+                    GroupCounter.EXPIRED,
+                    DropReason.EXPIRED,
+                    event ->
+                            event.topic(record.topic())
+                                    .position(
+                                            context.stream(), partition.index(), record.offset()));
+        }
+        return expired;
+    }
+
+    /** Follows retention; true if that removed unacknowledged records. */
+    boolean followTrim() {
+        long purged = partition.purged().count(cursor.next(), partition.start());
+        long removed = cursor.advanceTo(partition.start()) - purged;
+        if (removed > 0) {
+            context.drop(GroupCounter.REMOVED, DropReason.RETENTION, removed);
+        }
+        return removed > 0;
+    }
+
+    /** Before a dispatcher begins. A crash or an election may have interrupted a purge. */
+    void followPurges() {
+        cursor.finish(partition.purged());
+        cursor.pass(partition.purged());
+    }
+
+    /** The unfinished records. Those not read yet count whether or not the filter matches. */
+    long lag() {
+        long end = end();
+        return cursor.lag(end) - partition.purged().count(cursor.next(), end);
+    }
+
+    /** The first offset that may be read soon. */
+    long neededFrom() {
+        return Math.max(cursor.logPosition(), firstUndelayed);
+    }
+
+    boolean isSaved() {
+        return savedRevision == cursor.revision();
+    }
+
+    long millisBetweenSaves() {
+        return cursor.offsetBytes() / SAVED_BYTES_PER_MILLI;
+    }
+
+    void tick() {
+        delays.tick();
+        if (isSaved()) {
+            failing.removeFinished();
+        }
+        firstUndelayed = cursor.delayed() == 0 ? 0 : cursor.firstUndelayed();
+        // Only jobs that the saved cursor has read can be parked.
+        boolean changed =
+                savedRevision != cursor.revision()
+                        || (cursor.delayed() > 0 && savedNext != cursor.next());
+        boolean due = context.now >= nextSave || parked.needsSave();
+        if (!saving && changed && due) {
+            nextSave = context.now + millisBetweenSaves();
+            save(Callback.of(_ -> {}, context::storageFailed));
+        }
+    }
+
+    /**
+     * Parks the oldest jobs if they hold the log.
+     *
+     * @param room how many more the group may park
+     */
+    void parkIfDue(long room) {
+        parker.tick(
+                savedNext,
+                cursor.delayed() > 0 || failing.size() > 0,
+                room,
+                context.maxCursorBytes());
+    }
+
+    /** The result is the position. */
+    void save(Callback<Long> then) {
+        delays.flush();
+        saving = true;
+        Callback<Long> ended =
+                Callback.of(
+                        position -> {
+                            saving = false;
+                            then.done(position);
+                        },
+                        problem -> {
+                            saving = false;
+                            then.failed(problem);
+                        });
+        if (parked.isClosed()) {
+            ended.done(cursor.position());
+        } else if (parked.hasExcess()) {
+            parked.deleteAhead(ended.after(_ -> save(then)));
+        } else {
+            saveCursor(ended);
+        }
+    }
+
+    private void saveCursor(Callback<Long> then) {
+        long revision = cursor.revision();
+        long position = cursor.position();
+        long logPosition = cursor.logPosition();
+        long next = cursor.next();
+        List<Log.RowChange> doneJobs = progress.takeUnsaved();
+        parked.save(
+                context.definition().cursorName(),
+                logPosition,
+                cursor.encode(),
+                doneJobs,
+                Callback.of(
+                        _ -> {
+                            savedRevision = revision;
+                            savedPosition = logPosition;
+                            savedNext = next;
+                            savedFirst = position;
+                            then.done(position);
+                        },
+                        problem -> {
+                            progress.restoreUnsaved(doneJobs);
+                            then.failed(problem);
+                        }));
+        failing.removeFinished();
+    }
+
+    /**
+     * Saves the cursor as if nothing from an offset on had been read, and ends this reader. What a
+     * new one loads is then like the state after a crash, so failing jobs keep their history.
+     */
+    void saveUnreadFrom(long offset, Callback<Long> then) {
+        // The second write follows whatever was still being parked during the first.
+        Callback<Long> rewind =
+                then.after(
+                        _ -> {
+                            parked.close();
+                            cursor.unreadFrom(offset);
+                            cursor.replayed = new ReplayedRange(offset, partition.end());
+                            partition
+                                    .log()
+                                    .saveCursor(
+                                            context.definition().cursorName(),
+                                            cursor.logPosition(),
+                                            cursor.encode(),
+                                            then);
+                        });
+        save(rewind);
+    }
+
+    /** No job before this offset is unfinished, not even a parked one. */
+    long savedFirst() {
+        return savedFirst;
+    }
+
+    /** The log is not needed before this offset. */
+    long savedPosition() {
+        return savedPosition;
+    }
+
+    /** Age in milliseconds of the oldest unacknowledged record. */
+    long oldestAge() {
+        return oldest.at(cursor.position());
+    }
+
+    /**
+     * Age in milliseconds of the oldest unacknowledged record that is not at one of these offsets.
+     */
+    long oldestAgeExcept(Set<Long> running) {
+        long offset = cursor.position();
+        while (running.contains(offset) && offset < cursor.next()) {
+            offset = cursor.nextUnacknowledged(offset + 1, cursor.next());
+        }
+        return offset == cursor.position()
+                ? oldestAge()
+                : Math.min(oldestAge(), oldestWaiting.at(offset));
+    }
+
+    /** The age of the record at an offset that moves. */
+    private final class RecordAge {
+        private boolean reading;
+        private long datedOffset = -1;
+        private long datedTime = Long.MAX_VALUE;
+
+        /** Never waits: if the record must be read, a later call has its age. */
+        long at(long offset) {
+            if (offset >= end()) {
+                datedTime = Long.MAX_VALUE;
+                return 0;
+            }
+            if (offset != datedOffset && !reading) {
+                reading = true;
+                recordAt(
+                        offset,
+                        Callback.of(
+                                found -> {
+                                    reading = false;
+                                    datedOffset = offset;
+                                    found.ifPresent(record -> datedTime = record.time());
+                                },
+                                _ -> reading = false));
+            }
+            return Math.max(0, context.loop.clock().wallMillis() - datedTime);
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.rotamq.core.durablegroup;
+
+import io.rotamq.core.durablegroup.keys.RetryRule;
+import io.rotamq.core.plaingroup.strategy.Rendezvous;
+
+/** What a group remembers about one worker. */
+final class WorkerState {
+    final WorkerConnection worker;
+    final long hash;
+
+    /** Tells it from the other connections of its client. */
+    final long connection;
+
+    /** A delivery timed out, and it has answered nothing since that was sent. */
+    boolean silent;
+
+    /** Its connection is gone. */
+    boolean lost;
+
+    /** Its lease has ended, and its node has not reported since. */
+    boolean expired;
+
+    /** A message has been charged with the loss of its connection. */
+    boolean charged;
+
+    /** The last of its jobs to end has failed. */
+    boolean failing;
+
+    /** Its deliveries from this node that have not ended. */
+    int running;
+
+    /** The suspects among them. */
+    int suspects;
+
+    /** The number of its latest delivery, among those of all workers. Joining counts as one. */
+    long lastDelivery;
+
+    WorkerState(WorkerConnection worker, long connection, long lastDelivery) {
+        this.worker = worker;
+        this.connection = connection;
+        this.lastDelivery = lastDelivery;
+        this.hash = Rendezvous.hash(worker.clientId());
+    }
+
+    boolean hasCredit() {
+        return !lost && !expired && worker.hasCredit();
+    }
+
+    boolean isAllowedBy(RetryRule rule) {
+        return rule.allows(worker.clientId(), connection, suspects > 0);
+    }
+
+    boolean claim() {
+        return !lost && !expired && worker.claim();
+    }
+}

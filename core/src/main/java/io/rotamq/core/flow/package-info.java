@@ -1,5 +1,0 @@
-/** Flow control of deliveries: a session's credit, and the limit of each membership. */
-@NullMarked
-package io.rotamq.core.flow;
-
-import org.jspecify.annotations.NullMarked;

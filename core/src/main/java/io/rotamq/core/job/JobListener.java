@@ -1,8 +1,0 @@
-package io.rotamq.core.job;
-
-/** Receives the result of one delivery; after a timeout, also the one that follows it. */
-@FunctionalInterface
-public interface JobListener {
-    /** Must not call into the session. */
-    void ended(JobResult result);
-}

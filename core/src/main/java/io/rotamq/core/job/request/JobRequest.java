@@ -1,0 +1,55 @@
+package io.rotamq.core.job.request;
+
+import io.rotamq.core.durablegroup.JobSnapshot.State;
+import io.rotamq.core.stream.peer.Decoder;
+import io.rotamq.core.stream.peer.Encoder;
+import java.util.List;
+
+/**
+ * An operation on the jobs of one group in one partition.
+ *
+ * @param offsets for a retry or a skip
+ * @param from the offset at which a list begins
+ */
+public record JobRequest(
+        Action action, long groupId, JobFilter filter, List<Long> offsets, long from, int limit) {
+
+    /** Sent between nodes by position, so constants may only be added at the end. */
+    public enum Action {
+        /** Unfinished jobs, without their payloads. The reply may cover fewer than the limit. */
+        LIST,
+        /**
+         * The job at the place that the filter's id names, finished or not, without its payload.
+         */
+        FIND,
+        /** The same with its payload. */
+        SHOW,
+        RETRY,
+        SKIP
+    }
+
+    public JobRequest {
+        offsets = offsets.stream().distinct().sorted().toList();
+    }
+
+    public Encoder writeTo(Encoder out) {
+        out.constant(action).number(groupId);
+        JobCodec.writeOptional(out, filter.state(), out::constant);
+        JobCodec.writeOptional(out, filter.key(), out::text);
+        out.list(filter.ids(), id -> JobCodec.writeId(out, id));
+        return out.list(offsets, out::number).number(from).number(limit);
+    }
+
+    public static JobRequest read(Decoder in) {
+        return new JobRequest(
+                in.constant(Action.values()),
+                in.number(),
+                new JobFilter(
+                        in.flag() ? in.constant(State.values()) : null,
+                        in.flag() ? in.text() : null,
+                        in.list(() -> JobCodec.readId(in))),
+                in.list(in::number),
+                in.number(),
+                in.integer());
+    }
+}

@@ -1,5 +1,0 @@
-/** Latency histograms, recorded per shard without allocation or clock reads of their own. */
-@NullMarked
-package io.rotamq.core.latency;
-
-import org.jspecify.annotations.NullMarked;

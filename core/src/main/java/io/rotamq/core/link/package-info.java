@@ -1,5 +1,0 @@
-/** The protocol between nodes: frames, their ids, and the port that carries them. */
-@NullMarked
-package io.rotamq.core.link;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** The node's memory budgets for messages and for sessions. */
+@NullMarked
+package io.rotamq.core.memory.budget;
+
+import org.jspecify.annotations.NullMarked;

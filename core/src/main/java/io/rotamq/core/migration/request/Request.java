@@ -1,4 +1,0 @@
-package io.rotamq.core.migration.request;
-
-/** An exchange about a session with another node, by the identifier that its frames carry. */
-public record Request(String node, long id) {}

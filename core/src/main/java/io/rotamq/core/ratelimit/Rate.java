@@ -1,8 +1,0 @@
-package io.rotamq.core.ratelimit;
-
-/** An amount per period, which may also be used at once. */
-public record Rate(long amount, long periodMillis) {
-    public double perSecond() {
-        return amount * 1_000.0 / periodMillis;
-    }
-}

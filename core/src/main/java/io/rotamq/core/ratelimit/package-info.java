@@ -1,5 +1,0 @@
-/** Rate limits of clients and listeners, and the token buckets that enforce them. */
-@NullMarked
-package io.rotamq.core.ratelimit;
-
-import org.jspecify.annotations.NullMarked;

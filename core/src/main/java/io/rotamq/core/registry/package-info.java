@@ -1,8 +1,0 @@
-/**
- * The cluster's shared metadata: the registry port, its keys and values, and the writing of this
- * node's records.
- */
-@NullMarked
-package io.rotamq.core.registry;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The ports of replication: stream slots and node stores, each with one writer at a time. */
-@NullMarked
-package io.rotamq.core.replica;
-
-import org.jspecify.annotations.NullMarked;

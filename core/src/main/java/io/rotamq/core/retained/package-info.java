@@ -1,5 +1,0 @@
-/** Retained messages: their limits, expiry, versions and replication between nodes. */
-@NullMarked
-package io.rotamq.core.retained;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Failed deliveries: how often a message failed, and the dead letter that it finally becomes. */
-@NullMarked
-package io.rotamq.core.retry;
-
-import org.jspecify.annotations.NullMarked;

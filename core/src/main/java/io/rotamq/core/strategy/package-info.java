@@ -1,9 +1,0 @@
-/**
- * The strategies that choose a group's worker for a message, and their inputs: the roster, the
- * workers' credit windows, and the message with its publisher. Start at {@link
- * io.rotamq.core.strategy.Strategy}. Backlogs belong to {@code core.share}.
- */
-@NullMarked
-package io.rotamq.core.strategy;
-
-import org.jspecify.annotations.NullMarked;

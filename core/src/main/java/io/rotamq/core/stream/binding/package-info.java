@@ -1,5 +1,0 @@
-/** Presents the workers of a group as the workers of its durable group. */
-@NullMarked
-package io.rotamq.core.stream.binding;
-
-import org.jspecify.annotations.NullMarked;

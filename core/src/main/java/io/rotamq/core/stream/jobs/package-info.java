@@ -1,5 +1,0 @@
-/** What operators ask about the jobs of a durable group: listing, retrying and skipping them. */
-@NullMarked
-package io.rotamq.core.stream.jobs;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Moving a durable group in its stream: seeks, replays, and the jobs that a seek has dropped. */
-@NullMarked
-package io.rotamq.core.stream.seek;
-
-import org.jspecify.annotations.NullMarked;

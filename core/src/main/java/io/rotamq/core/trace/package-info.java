@@ -1,5 +1,0 @@
-/** Bounded recordings of what happens to the messages of a client, topic filter or group. */
-@NullMarked
-package io.rotamq.core.trace;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,135 @@
+package io.rotamq.core.worker.lease;
+
+import io.rotamq.core.worker.Heartbeat;
+import io.rotamq.core.worker.JobListener;
+import io.rotamq.core.worker.JobName;
+import io.rotamq.core.worker.JobResult;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The jobs of one connection under a lease, from their delivery or claim until their results are
+ * saved. Owned by the stream's shard.
+ */
+final class LeasedJobs {
+    private final Map<JobName, Job> running = new LinkedHashMap<>();
+
+    /** By partition, in their order. */
+    private final Map<Integer, List<Job>> unsaved = new HashMap<>();
+
+    /** One job. Its result goes to the leader that has sent it, and if need be into the reports. */
+    static final class Job {
+        final JobName name;
+
+        /** Null if it was sent on an earlier connection. */
+        final @Nullable JobListener delivery;
+
+        long extendedAt;
+
+        /** Its partition's leader may not get the result through {@link #delivery}. */
+        boolean reported;
+
+        boolean overdue;
+
+        /** Its handler is to stop. */
+        boolean stop;
+
+        /** It is to go back unless it has begun. */
+        boolean recall;
+
+        private JobResult result = JobResult.Kind.UNSENT.result();
+
+        /**
+         * The last report before it came; later, the last report and heartbeat before its result.
+         */
+        long report;
+
+        private long heartbeat;
+
+        private Job(JobName name, @Nullable JobListener delivery, long now) {
+            this.name = name;
+            this.delivery = delivery;
+            this.extendedAt = now;
+            this.reported = delivery == null;
+        }
+    }
+
+    Job add(JobName name, @Nullable JobListener delivery, long now) {
+        Job job = new Job(name, delivery, now);
+        running.put(name, job);
+        return job;
+    }
+
+    @Nullable Job find(JobName name) {
+        return running.get(name);
+    }
+
+    /** Oldest first. */
+    Collection<Job> running() {
+        return running.values();
+    }
+
+    /** Those of earlier connections. */
+    Stream<Job> claimed() {
+        return running.values().stream().filter(job -> job.delivery == null);
+    }
+
+    /** Extends the jobs that are not stopping. */
+    void heard(Heartbeat heartbeat) {
+        for (Job job : running.values()) {
+            if (!heartbeat.stopping().contains(job.name)) {
+                job.extendedAt = Math.max(job.extendedAt, heartbeat.heardAt());
+            }
+        }
+    }
+
+    void ended(Job job, JobResult result, long lastReport, long lastHeartbeat) {
+        running.remove(job.name, job);
+        job.result = result;
+        job.report = lastReport;
+        job.heartbeat = lastHeartbeat;
+        unsaved.computeIfAbsent(job.name.partition(), _ -> new ArrayList<>()).add(job);
+    }
+
+    /** Forgets the results that are saved. A loss never is, since its job may still be running. */
+    void confirmed(LeaseConfirmation confirmation) {
+        List<Job> jobs = unsaved.get(confirmation.partition());
+        if (jobs != null) {
+            Set<Long> excepted = Set.copyOf(confirmation.unsaved());
+            jobs.removeIf(
+                    job ->
+                            job.report < confirmation.mark().report()
+                                    && !job.result.isLoss()
+                                    && (excepted.isEmpty()
+                                            || !excepted.contains(job.name.offset())));
+        }
+    }
+
+    void reportAll() {
+        running.values().forEach(job -> job.reported = true);
+        unsaved().forEach(job -> job.reported = true);
+    }
+
+    List<LeaseReport.Result> resultsToReport() {
+        return unsaved()
+                .filter(job -> job.reported)
+                .map(job -> new LeaseReport.Result(job.name, job.result))
+                .toList();
+    }
+
+    /** The results that came before that heartbeat and are not saved. */
+    Stream<JobName> unsavedBefore(long heartbeat) {
+        return unsaved().filter(job -> job.heartbeat < heartbeat).map(job -> job.name);
+    }
+
+    private Stream<Job> unsaved() {
+        return unsaved.values().stream().flatMap(List::stream);
+    }
+}

@@ -1,5 +1,0 @@
-/** How much work a group has, and how long its jobs take. */
-@NullMarked
-package io.rotamq.core.workload;
-
-import org.jspecify.annotations.NullMarked;
