@@ -886,7 +886,7 @@
         <it.test>
           rotamq/admin/*IT, rotamq/apply/*IT, rotamq/commandline/*IT, rotamq/explain/*IT, rotamq/groups/*IT,
           rotamq/jobs/*IT, rotamq/monitoring/*IT, rotamq/running/*IT, rotamq/streams/*IT, rotamq/server/cli/*IT,
-          rotamq/server/doctor/*IT, rotamq/server/tuning/*IT
+          rotamq/server/doctor/*IT, rotamq/server/node/tuning/*IT
         </it.test>
       </properties>
     </profile>
@@ -894,7 +894,7 @@
       <id>recovery</id>
       <activation><property><name>suite</name><value>recovery</value></property></activation>
       <properties>
-        <it.test>rotamq/recovery/*IT, rotamq/backup/*IT, rotamq/clusterfolder/*IT, rotamq/server/folder/*IT</it.test>
+        <it.test>rotamq/recovery/*IT, rotamq/backup/*IT, rotamq/clusterfolder/*IT, rotamq/server/cluster/folder/*IT</it.test>
       </properties>
     </profile>
     <profile>
@@ -923,7 +923,7 @@
       <id>access</id>
       <activation><property><name>suite</name><value>access</value></property></activation>
       <properties>
-        <it.test>rotamq/access/*IT, rotamq/formats/tls/*IT, rotamq/server/net/*IT, rotamq/server/security/*IT</it.test>
+        <it.test>rotamq/access/*IT, rotamq/formats/tls/*IT, rotamq/server/listener/*IT, rotamq/server/security/*IT</it.test>
       </properties>
     </profile>
     <profile>

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.config.settings.Configuration;
 import io.rotamq.formats.tls.CertificateAuthority;
 import io.rotamq.formats.tls.CertificateAuthority.Issued;
-import io.rotamq.server.tls.NodeCertificates;
+import io.rotamq.server.listener.tls.NodeCertificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.rotamq.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.api.Role;
-import io.rotamq.server.api.access.TokensFile;
+import io.rotamq.server.admin.access.TokensFile;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.server.security.UsersFile;
 import io.rotamq.testkit.ConnectPacket;

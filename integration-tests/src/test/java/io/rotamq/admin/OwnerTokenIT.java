@@ -8,7 +8,7 @@ import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.rotamq.api.Role;
 import io.rotamq.commands.connection.OwnerProof;
-import io.rotamq.server.api.access.TokensFile;
+import io.rotamq.server.admin.access.TokensFile;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.ApiBroker;
 import io.rotamq.testkit.CliProcess;

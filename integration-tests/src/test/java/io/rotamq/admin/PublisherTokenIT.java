@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rotamq.api.Role;
-import io.rotamq.server.api.access.TokensFile;
+import io.rotamq.server.admin.access.TokensFile;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.ApiBroker;
 import io.rotamq.testkit.RawClient;

@@ -3,7 +3,7 @@ package io.rotamq.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.api.Role;
-import io.rotamq.server.api.access.TokensFile;
+import io.rotamq.server.admin.access.TokensFile;
 import io.rotamq.testkit.ApiBroker;
 import io.rotamq.testkit.RawClient;
 import io.rotamq.testkit.process.EtcdProcess;

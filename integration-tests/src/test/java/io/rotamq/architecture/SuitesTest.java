@@ -31,7 +31,7 @@ class SuitesTest {
                     "io.rotamq.server.doctor.ProgramChecks");
 
     /** A test needs such a folder to make a broker a cluster's peer. */
-    private static final String CLUSTER_FOLDER = "io.rotamq.server.folder.ClusterFolder";
+    private static final String CLUSTER_FOLDER = "io.rotamq.server.cluster.folder.ClusterFolder";
 
     private record Suite(String name, List<String> patterns) {
         boolean has(String test) {
@@ -51,7 +51,8 @@ class SuitesTest {
 
         assertThat(paths)
                 .containsKeys(
-                        "io.rotamq.readme.ReadmePoolIT", "io.rotamq.server.folder.PeersEtcdIT");
+                        "io.rotamq.readme.ReadmePoolIT",
+                        "io.rotamq.server.cluster.folder.PeersEtcdIT");
         assertThat(named("Test").stream().filter(paths::containsKey).map(paths::get))
                 .as("tests that must be named *IT")
                 .isEmpty();

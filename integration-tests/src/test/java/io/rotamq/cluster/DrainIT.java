@@ -132,7 +132,7 @@ class DrainIT {
     @Test
     void duringItsDelayANodeIsUnreadyButAcceptsClients() {
         RawClient staying = n2.v5();
-        try (CapturedLog audit = new CapturedLog("io.rotamq.server.logging.AuditLog")) {
+        try (CapturedLog audit = new CapturedLog("io.rotamq.server.monitoring.logging.AuditLog")) {
             succeed("cluster drain n2 --no-wait --delay 1h --rate 5/s");
             audit.awaitLine("admin_change", "/cluster/nodes/n2/drain", "5/s");
         }

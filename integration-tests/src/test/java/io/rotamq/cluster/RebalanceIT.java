@@ -90,7 +90,7 @@ class RebalanceIT {
         long began = System.nanoTime();
 
         String printed;
-        try (CapturedLog audit = new CapturedLog("io.rotamq.server.logging.AuditLog")) {
+        try (CapturedLog audit = new CapturedLog("io.rotamq.server.monitoring.logging.AuditLog")) {
             printed = succeed("cluster rebalance --rate 2/s");
             audit.awaitLine("admin_change", "/cluster/rebalance", "2/s");
         }

@@ -9,7 +9,7 @@ import io.rotamq.formats.address.Peer;
 import io.rotamq.formats.tls.PemReader;
 import io.rotamq.server.Broker;
 import io.rotamq.server.cli.Cli;
-import io.rotamq.server.folder.ClusterFolder;
+import io.rotamq.server.cluster.folder.ClusterFolder;
 import io.rotamq.testkit.process.Commands;
 import io.rotamq.testkit.process.FreePort;
 import io.rotamq.testkit.process.Workspace;

@@ -5,7 +5,7 @@ import io.rotamq.config.Assignment;
 import io.rotamq.config.ConfigurationReader;
 import io.rotamq.formats.tls.CertificateAuthority;
 import io.rotamq.server.Broker;
-import io.rotamq.server.api.access.TokensFile;
+import io.rotamq.server.admin.access.TokensFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.api.ApiJson;
 import io.rotamq.api.Role;
-import io.rotamq.server.api.access.TokensFile;
+import io.rotamq.server.admin.access.TokensFile;
 import io.rotamq.server.cli.Cli;
 import io.rotamq.testkit.AckPacket;
 import io.rotamq.testkit.ConnectPacket;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rotamq.formats.address.Peer;
-import io.rotamq.server.folder.ClusterFolder;
+import io.rotamq.server.cluster.folder.ClusterFolder;
 import io.rotamq.testkit.TestBroker;
 import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;

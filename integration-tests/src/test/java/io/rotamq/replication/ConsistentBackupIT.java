@@ -11,7 +11,7 @@ import io.rotamq.api.Nodes;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.stream.catalog.CatalogVersion;
 import io.rotamq.server.backup.ClusterBackup;
-import io.rotamq.server.status.Durability.BackedUp;
+import io.rotamq.server.monitoring.status.Durability.BackedUp;
 import io.rotamq.storage.Backup;
 import io.rotamq.storage.StoreView;
 import io.rotamq.storage.integrity.DurableFiles;

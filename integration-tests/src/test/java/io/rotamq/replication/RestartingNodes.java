@@ -11,7 +11,7 @@ import io.rotamq.config.settings.ClusterSettings;
 import io.rotamq.core.cluster.replica.Slots;
 import io.rotamq.core.port.Store;
 import io.rotamq.formats.address.Peer;
-import io.rotamq.server.replication.ClusterReplication;
+import io.rotamq.server.cluster.replication.ClusterReplication;
 import io.rotamq.storage.RocksDbStore;
 import io.rotamq.storage.StorageSettings;
 import io.rotamq.storage.Sync;

@@ -3,7 +3,7 @@ package io.rotamq.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.formats.address.Peer;
-import io.rotamq.server.folder.ClusterFolder;
+import io.rotamq.server.cluster.folder.ClusterFolder;
 import io.rotamq.storage.integrity.DurableFiles;
 import io.rotamq.testkit.process.FreePort;
 import java.io.IOException;

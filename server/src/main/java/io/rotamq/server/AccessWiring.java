@@ -5,7 +5,7 @@ import io.rotamq.api.Nodes;
 import io.rotamq.config.settings.Configuration;
 import io.rotamq.core.Node;
 import io.rotamq.core.port.StoreException;
-import io.rotamq.server.clock.SteadyClock;
+import io.rotamq.server.node.clock.SteadyClock;
 import io.rotamq.server.security.ReloadableSecurity;
 import io.rotamq.server.security.api.AccessChanges;
 import io.rotamq.server.security.api.AccessMetrics;

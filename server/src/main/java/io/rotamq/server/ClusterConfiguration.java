@@ -6,7 +6,7 @@ import io.rotamq.cluster.LinkSettings;
 import io.rotamq.cluster.LinkTiming;
 import io.rotamq.cluster.LinkTls;
 import io.rotamq.config.settings.ClusterSettings;
-import io.rotamq.server.folder.NodeServices;
+import io.rotamq.server.cluster.folder.NodeServices;
 import java.nio.file.Path;
 import java.time.Duration;
 

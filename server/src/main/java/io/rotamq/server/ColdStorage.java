@@ -8,7 +8,7 @@ import io.rotamq.core.port.Logs;
 import io.rotamq.core.port.Store;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.core.stream.model.StreamRecord;
-import io.rotamq.server.clock.SteadyClock;
+import io.rotamq.server.node.clock.SteadyClock;
 import io.rotamq.server.stream.lifecycle.TieredSlots;
 import io.rotamq.storage.cold.ColdTier;
 import io.rotamq.storage.cold.ColdUsage;

@@ -3,7 +3,7 @@ package io.rotamq.server;
 import io.rotamq.config.ConfigurationSource;
 import io.rotamq.config.settings.Configuration;
 import io.rotamq.config.settings.SecuritySettings;
-import io.rotamq.server.folder.NodeServices;
+import io.rotamq.server.cluster.folder.NodeServices;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

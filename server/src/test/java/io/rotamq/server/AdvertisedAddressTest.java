@@ -7,7 +7,7 @@ import io.rotamq.config.Assignment;
 import io.rotamq.config.ConfigurationReader;
 import io.rotamq.config.LoadedConfiguration;
 import io.rotamq.config.parser.ConfigurationException;
-import io.rotamq.server.folder.NodeServices;
+import io.rotamq.server.cluster.folder.NodeServices;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;

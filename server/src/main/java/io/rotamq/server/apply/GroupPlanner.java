@@ -6,7 +6,7 @@ import io.rotamq.config.declaration.DeclaredGroup;
 import io.rotamq.config.parser.ConfigurationException;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.server.apply.GroupUpdate.Existing;
-import io.rotamq.server.stream.conversion.GroupConversion;
+import io.rotamq.server.group.conversion.GroupConversion;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

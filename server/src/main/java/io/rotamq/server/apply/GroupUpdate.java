@@ -11,7 +11,7 @@ import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import io.rotamq.server.stream.conversion.GroupPatch;
+import io.rotamq.server.group.conversion.GroupPatch;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

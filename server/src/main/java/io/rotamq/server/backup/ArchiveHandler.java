@@ -7,7 +7,7 @@ import io.rotamq.api.Route;
 import io.rotamq.api.http.Exchange;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.formats.text.FileErrors;
-import io.rotamq.server.status.Durability;
+import io.rotamq.server.monitoring.status.Durability;
 import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.io.OutputStream;

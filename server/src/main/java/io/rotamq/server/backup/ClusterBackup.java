@@ -13,7 +13,7 @@ import io.rotamq.server.backup.Protocol.Attempt;
 import io.rotamq.server.backup.Protocol.Copied;
 import io.rotamq.server.backup.Protocol.Read;
 import io.rotamq.server.backup.Protocol.Report;
-import io.rotamq.server.status.Durability;
+import io.rotamq.server.monitoring.status.Durability;
 import io.rotamq.storage.RocksDbStore;
 import java.io.IOException;
 import java.nio.file.Path;

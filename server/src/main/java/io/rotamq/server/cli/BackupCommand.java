@@ -6,7 +6,7 @@ import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.core.port.StoreException;
 import io.rotamq.formats.text.FileErrors;
-import io.rotamq.server.status.Durability;
+import io.rotamq.server.monitoring.status.Durability;
 import io.rotamq.tools.client.OptionValues;
 import java.io.IOException;
 import java.nio.file.Files;

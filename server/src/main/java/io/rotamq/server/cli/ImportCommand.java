@@ -5,7 +5,7 @@ import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.commands.terminal.Table;
 import io.rotamq.config.ConfigurationReader;
 import io.rotamq.config.parser.ConfigurationException;
-import io.rotamq.server.mosquitto.MosquittoImport;
+import io.rotamq.server.cli.mosquitto.MosquittoImport;
 import io.rotamq.server.security.SecretFile;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -31,7 +31,7 @@ import io.rotamq.runner.gate.GateCommand;
 import io.rotamq.server.Broker;
 import io.rotamq.server.apply.ApplyCommand;
 import io.rotamq.server.apply.ExportCommand;
-import io.rotamq.server.folder.InitCommand;
+import io.rotamq.server.cluster.folder.InitCommand;
 import io.rotamq.tools.bench.BenchCommand;
 import io.rotamq.tools.qualify.QualifyCommand;
 import java.io.IOException;

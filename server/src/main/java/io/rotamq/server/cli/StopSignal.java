@@ -1,7 +1,7 @@
 package io.rotamq.server.cli;
 
 import io.rotamq.commands.terminal.ExitStatus;
-import io.rotamq.server.reload.HangupSignal;
+import io.rotamq.server.node.reload.HangupSignal;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

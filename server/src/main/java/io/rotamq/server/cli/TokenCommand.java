@@ -5,7 +5,7 @@ import io.rotamq.commands.remote.RemoteCommand;
 import io.rotamq.commands.terminal.CommandContext;
 import io.rotamq.commands.terminal.ExitStatus;
 import io.rotamq.commands.terminal.JsonTables;
-import io.rotamq.server.api.access.TokensFile;
+import io.rotamq.server.admin.access.TokensFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.rotamq.server.doctor;
 
 import io.rotamq.replication.ReplicationStatus;
-import io.rotamq.server.monitor.DownNodes.Down;
+import io.rotamq.server.monitoring.resources.DownNodes.Down;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

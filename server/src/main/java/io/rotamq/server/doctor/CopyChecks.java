@@ -1,6 +1,6 @@
 package io.rotamq.server.doctor;
 
-import io.rotamq.server.digest.FileMonitor;
+import io.rotamq.server.cluster.digest.FileMonitor;
 import java.util.List;
 
 /** Reports on the files that must be equal on all nodes, without waiting for a minute. */

@@ -8,7 +8,7 @@ import io.rotamq.core.admin.SessionStatus;
 import io.rotamq.core.admin.ShardAdmin;
 import io.rotamq.core.plaingroup.Group;
 import io.rotamq.core.plaingroup.GroupSnapshot;
-import io.rotamq.server.api.resource.SessionReader;
+import io.rotamq.server.admin.resource.SessionReader;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

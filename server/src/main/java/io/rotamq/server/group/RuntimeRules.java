@@ -6,7 +6,7 @@ import io.rotamq.config.parser.Glob;
 import io.rotamq.config.sharing.SharingRule;
 import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import io.rotamq.server.sharing.Sharing;
+import io.rotamq.server.group.sharing.Sharing;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

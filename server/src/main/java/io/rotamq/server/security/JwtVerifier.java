@@ -9,7 +9,7 @@ import io.rotamq.core.port.AccessToken;
 import io.rotamq.core.port.Authenticator.Result;
 import io.rotamq.core.port.LoginRemedy;
 import io.rotamq.mqtt.ReasonCode;
-import io.rotamq.server.clock.SteadyClock;
+import io.rotamq.server.node.clock.SteadyClock;
 import io.rotamq.server.security.external.LoginRules;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -2,9 +2,9 @@ package io.rotamq.server.security;
 
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.mqtt.Connect;
-import io.rotamq.server.admission.SlowCheck;
-import io.rotamq.server.admission.Stage;
-import io.rotamq.server.net.ConnectPrecheck;
+import io.rotamq.server.listener.ConnectPrecheck;
+import io.rotamq.server.listener.admission.SlowCheck;
+import io.rotamq.server.listener.admission.Stage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

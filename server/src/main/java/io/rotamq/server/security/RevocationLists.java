@@ -2,8 +2,8 @@ package io.rotamq.server.security;
 
 import io.rotamq.core.connection.access.PeerCertificate;
 import io.rotamq.formats.text.FileErrors;
-import io.rotamq.server.digest.Digest;
-import io.rotamq.server.digest.FileInUse;
+import io.rotamq.server.cluster.digest.Digest;
+import io.rotamq.server.cluster.digest.FileInUse;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;

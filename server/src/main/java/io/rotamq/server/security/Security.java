@@ -3,7 +3,7 @@ package io.rotamq.server.security;
 import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.Authorizer;
-import io.rotamq.server.net.ConnectPrecheck;
+import io.rotamq.server.listener.ConnectPrecheck;
 import io.rotamq.server.security.external.AuthorizerChain;
 import java.io.IOException;
 import java.nio.file.Path;

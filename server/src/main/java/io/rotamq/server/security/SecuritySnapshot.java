@@ -2,8 +2,8 @@ package io.rotamq.server.security;
 
 import io.rotamq.config.settings.SecuritySettings;
 import io.rotamq.core.port.Authorizer;
-import io.rotamq.server.digest.FileInUse;
-import io.rotamq.server.digest.SharedFile;
+import io.rotamq.server.cluster.digest.FileInUse;
+import io.rotamq.server.cluster.digest.SharedFile;
 import io.rotamq.server.security.acl.Acl;
 import io.rotamq.server.security.external.AuthorizerChain;
 import io.rotamq.server.security.record.AccessRecord;

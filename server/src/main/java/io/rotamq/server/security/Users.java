@@ -1,8 +1,8 @@
 package io.rotamq.server.security;
 
 import io.rotamq.formats.text.FileErrors;
-import io.rotamq.server.digest.Digest;
-import io.rotamq.server.digest.FileInUse;
+import io.rotamq.server.cluster.digest.Digest;
+import io.rotamq.server.cluster.digest.FileInUse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

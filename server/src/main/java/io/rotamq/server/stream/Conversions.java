@@ -7,7 +7,7 @@ import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import io.rotamq.server.stream.conversion.GroupConversion;
+import io.rotamq.server.group.conversion.GroupConversion;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;

@@ -7,7 +7,7 @@ import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.mqtt.topic.TopicFilter;
-import io.rotamq.server.clock.SteadyClock;
+import io.rotamq.server.node.clock.SteadyClock;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -13,7 +13,7 @@ import io.rotamq.core.stream.Streams;
 import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.Position;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.server.clock.SteadyClock;
+import io.rotamq.server.node.clock.SteadyClock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.TopicFilters;
 import io.rotamq.formats.text.Tokens;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import io.rotamq.server.clock.SteadyClock;
+import io.rotamq.server.node.clock.SteadyClock;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

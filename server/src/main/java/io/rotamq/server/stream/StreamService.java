@@ -25,7 +25,7 @@ import io.rotamq.core.stream.model.StreamException;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
-import io.rotamq.server.stream.conversion.GroupPatch;
+import io.rotamq.server.group.conversion.GroupPatch;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

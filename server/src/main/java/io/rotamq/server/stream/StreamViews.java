@@ -10,7 +10,7 @@ import io.rotamq.core.stream.model.GroupStatus;
 import io.rotamq.core.stream.model.StreamRecord;
 import io.rotamq.core.stream.model.StreamStatus;
 import io.rotamq.mqtt.UserProperties;
-import io.rotamq.server.stream.conversion.GroupConversion;
+import io.rotamq.server.group.conversion.GroupConversion;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -3,7 +3,7 @@ package io.rotamq.server.admin;
 import io.rotamq.config.parser.Glob;
 import io.rotamq.config.sharing.SharingRule;
 import io.rotamq.config.sharing.SharingRules;
-import io.rotamq.server.sharing.Sharing;
+import io.rotamq.server.group.sharing.Sharing;
 
 /** A broker that nobody subscribed at. */
 public final class NoGroups implements Sharing {

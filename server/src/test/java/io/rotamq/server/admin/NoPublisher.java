@@ -2,7 +2,7 @@ package io.rotamq.server.admin;
 
 import io.rotamq.core.Submissions;
 import io.rotamq.mqtt.Publish;
-import io.rotamq.server.api.publish.HttpPublisher;
+import io.rotamq.server.admin.publish.HttpPublisher;
 
 /** A broker at which nobody publishes. */
 public final class NoPublisher implements HttpPublisher {

@@ -5,7 +5,7 @@ import io.rotamq.core.port.Authorizer;
 import io.rotamq.core.port.Identity;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import io.rotamq.mqtt.topic.TopicName;
-import io.rotamq.server.digest.Digest;
+import io.rotamq.server.cluster.digest.Digest;
 import io.rotamq.server.security.record.AccessRecord;
 import io.rotamq.server.security.record.AccessRecords;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.rotamq.server.security.api;
 
 import io.rotamq.api.MetricsSink;
 import io.rotamq.api.MetricsSource;
-import io.rotamq.server.clock.SteadyClock;
+import io.rotamq.server.node.clock.SteadyClock;
 import io.rotamq.server.security.ReloadableSecurity;
 import io.rotamq.server.security.acl.Acl;
 import io.rotamq.server.security.ban.Bans;

@@ -21,7 +21,7 @@ import io.rotamq.formats.text.Tokens;
 import io.rotamq.formats.tls.CertificateAuthority;
 import io.rotamq.formats.tls.CertificateAuthority.Issued;
 import io.rotamq.formats.tls.CertificateAuthority.Usage;
-import io.rotamq.server.clock.SteadyClock;
+import io.rotamq.server.node.clock.SteadyClock;
 import io.rotamq.server.security.ReloadableSecurity;
 import io.rotamq.server.security.api.AccessChanges.Change;
 import io.rotamq.server.security.record.AccessRecord;

@@ -1,6 +1,6 @@
 package io.rotamq.server.security.ban;
 
-import io.rotamq.server.net.AddressRange;
+import io.rotamq.server.listener.AddressRange;
 import io.rotamq.server.security.record.AccessRecord;
 import io.rotamq.server.security.record.AccessRecords;
 import java.util.Comparator;

@@ -10,7 +10,7 @@ import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.LoginRemedy;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.ReasonCode;
-import io.rotamq.server.clock.SteadyClock;
+import io.rotamq.server.node.clock.SteadyClock;
 import io.rotamq.server.security.external.Hook.Reply;
 import java.io.IOException;
 import java.util.Arrays;

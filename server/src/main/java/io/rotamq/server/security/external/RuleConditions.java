@@ -1,7 +1,7 @@
 package io.rotamq.server.security.external;
 
 import io.rotamq.core.port.Identity;
-import io.rotamq.server.net.AddressRange;
+import io.rotamq.server.listener.AddressRange;
 import io.rotamq.server.security.external.LoginRules.Malformed;
 import java.util.LinkedHashSet;
 import java.util.Map;

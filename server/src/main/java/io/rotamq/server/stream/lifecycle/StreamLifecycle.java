@@ -13,7 +13,7 @@ import io.rotamq.core.stream.model.Catalog;
 import io.rotamq.core.stream.model.GroupDefinition;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
-import io.rotamq.server.stream.conversion.DuplicateShareNames;
+import io.rotamq.server.group.conversion.DuplicateShareNames;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.cluster.registry.Registry;
 import io.rotamq.core.cluster.registry.RegistryKey;
-import io.rotamq.server.clock.SteadyClock;
+import io.rotamq.server.node.clock.SteadyClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,8 +1,0 @@
-/**
- * Admission control of connects: bounds the work in progress for new connections, and decides which
- * waiting client is served next.
- */
-@NullMarked
-package io.rotamq.server.admission;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Who may use the admin port: tokens, the guard without them, and TLS. */
-@NullMarked
-package io.rotamq.server.api.access;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Publishing over HTTP: parses a request and waits for its acknowledgement. */
-@NullMarked
-package io.rotamq.server.api.publish;
-
-import org.jspecify.annotations.NullMarked;

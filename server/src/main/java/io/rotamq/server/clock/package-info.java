@@ -1,5 +1,0 @@
-/** The broker's time, which a jump of the system clock does not move. */
-@NullMarked
-package io.rotamq.server.clock;
-
-import org.jspecify.annotations.NullMarked;

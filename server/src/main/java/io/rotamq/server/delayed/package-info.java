@@ -1,5 +1,0 @@
-/** Delayed messages for operators: their routes and metrics. */
-@NullMarked
-package io.rotamq.server.delayed;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Takes the leadership of slots and of etcd away from a node that should not have it. */
-@NullMarked
-package io.rotamq.server.demotion;
-
-import org.jspecify.annotations.NullMarked;

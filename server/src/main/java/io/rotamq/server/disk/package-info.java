@@ -1,5 +1,0 @@
-/** Notices that the disk of the data directory is slow or frozen, and reports it. */
-@NullMarked
-package io.rotamq.server.disk;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,124 @@
+package io.rotamq.server.group.jobs;
+
+import io.rotamq.api.deadletter.DeadLetterSearch;
+import io.rotamq.api.deadletter.DeadLetterViews;
+import io.rotamq.core.durablegroup.JobSnapshot;
+import io.rotamq.core.job.deadletter.queue.Findings.Decision;
+import io.rotamq.core.job.failure.JobId;
+import io.rotamq.core.job.failure.RedrivenJob;
+import io.rotamq.core.job.retry.JobHistory;
+import io.rotamq.core.stream.model.GroupStatus;
+import io.rotamq.core.stream.model.StreamRecord;
+import io.rotamq.mqtt.UserProperties;
+import io.rotamq.server.stream.StreamViews;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Jobs as the admin API shows them. */
+final class JobViews {
+    private static final List<String> CONTENT =
+            List.of(
+                    "payload",
+                    "payload-base64",
+                    "user-properties",
+                    "content-type",
+                    "response-topic",
+                    "correlation-data-base64",
+                    "payload-format");
+
+    private JobViews() {}
+
+    static Map<String, @Nullable Object> of(JobSnapshot job) {
+        StreamRecord record = job.record();
+        JobHistory history = job.history();
+        JobSnapshot.Run run = job.run();
+        Map<String, @Nullable Object> view = new LinkedHashMap<>();
+        view.put("id", job.id().toString());
+        view.put("state", job.state().name().toLowerCase(Locale.ROOT));
+        view.put("partition", job.partition());
+        view.put("offset", job.offset());
+        view.put("key", record == null ? null : record.key());
+        view.put("topic", record == null ? null : record.topic().toString());
+        view.put("publisher", record == null ? null : record.publisher());
+        view.put("time", record == null ? null : time(JobId.timeOf(record)));
+        view.put("attempts", job.attempts());
+        view.put("failing-since", history == null ? null : time(history.failingSince()));
+        view.put("next-try", history == null ? null : time(history.nextTry()));
+        view.put("last-error", history == null ? null : history.lastError());
+        view.put("behind", job.behind() < 0 ? null : Long.valueOf(job.behind()));
+        view.put("worker", run == null ? null : run.worker());
+        view.put("running-seconds", run == null ? null : Double.valueOf(run.age() / 1e3));
+        view.put("parked", job.parked());
+        return view;
+    }
+
+    /** With its content and attempts, from its dead letter if the stream no longer has them. */
+    static Map<String, @Nullable Object> of(JobOutcome outcome) {
+        JobSnapshot job = outcome.job();
+        Map<String, @Nullable Object> view = of(job);
+        view.put("state", outcome.state());
+        view.put(
+                "history",
+                DeadLetterViews.of(job.history() == null ? List.of() : job.history().attempts()));
+        view.put("dead-letter", null);
+        if (job.record() != null) {
+            copy(StreamViews.of(job.partition(), job.record()), CONTENT, view);
+            view.put("user-properties", UserProperties.decode(RedrivenJob.published(job.record())));
+        }
+        if (outcome.letter() != null) {
+            addLetter(outcome, outcome.letter(), view);
+        }
+        return view;
+    }
+
+    private static void addLetter(
+            JobOutcome outcome, DeadLetterSearch.Found found, Map<String, @Nullable Object> view) {
+        Map<String, @Nullable Object> letter = DeadLetterViews.of(found.letter());
+        Map<String, @Nullable Object> summary = new LinkedHashMap<>();
+        copy(letter, List.of("id", "time", "reason"), summary);
+        summary.put("decision", found.decision().name().toLowerCase(Locale.ROOT));
+        view.put("dead-letter", summary);
+        if (outcome.job().record() == null) {
+            copy(letter, List.of("key", "topic", "publisher"), view);
+            if (found.decision() != Decision.DISCARDED) {
+                copy(letter, CONTENT, view);
+            }
+            view.put("time", letter.get("job-time"));
+        }
+
+        if (outcome.state().equals("dead")) {
+            copy(letter, List.of("attempts", "history"), view);
+            view.put("last-error", found.letter().stored().error());
+        }
+    }
+
+    private static void copy(
+            Map<String, ? extends @Nullable Object> from,
+            List<String> keys,
+            Map<String, @Nullable Object> to) {
+        keys.stream().filter(from::containsKey).forEach(key -> to.put(key, from.get(key)));
+    }
+
+    static Map<String, Long> counts(GroupStatus status, long later) {
+        GroupStatus.Failing failing = status.failing();
+        long busy = status.inFlight() + failing.count() - failing.running();
+        Map<String, Long> counts = new LinkedHashMap<>();
+        counts.put("backlog", status.lag() + later);
+        counts.put("waiting", Math.max(0, status.lag() - busy) + later);
+        counts.put("running", (long) status.inFlight());
+        counts.put("failing", failing.count());
+        counts.put("retrying", failing.running());
+        counts.put("parked", failing.parked());
+        counts.put("later", later);
+        return counts;
+    }
+
+    /** Null for 0. */
+    private static @Nullable String time(long millis) {
+        return millis == 0 ? null : Instant.ofEpochMilli(millis).toString();
+    }
+}

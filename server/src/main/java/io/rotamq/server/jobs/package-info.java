@@ -1,5 +1,0 @@
-/** The jobs of durable groups over all partitions: listing, finding, retrying and skipping them. */
-@NullMarked
-package io.rotamq.server.jobs;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Sets up the process's log: format, level and destination. */
-@NullMarked
-package io.rotamq.server.logging;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Recent losses of acknowledged messages in the admin API and the metrics, and their dismissal. */
-@NullMarked
-package io.rotamq.server.loss;
-
-import org.jspecify.annotations.NullMarked;

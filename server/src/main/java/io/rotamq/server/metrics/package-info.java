@@ -1,7 +1,0 @@
-/**
- * Prometheus metrics: the scrape, the node's sources, and limits on labels that clients control.
- */
-@NullMarked
-package io.rotamq.server.metrics;
-
-import org.jspecify.annotations.NullMarked;

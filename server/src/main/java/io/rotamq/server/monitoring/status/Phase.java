@@ -1,0 +1,8 @@
+package io.rotamq.server.monitoring.status;
+
+/** The broker's lifecycle state. */
+public enum Phase {
+    STARTING,
+    READY,
+    STOPPING
+}

@@ -1,8 +1,0 @@
-/**
- * The unread and unsent bytes of connections: the bounds and pools of their memory, and their
- * progress.
- */
-@NullMarked
-package io.rotamq.server.net.buffer;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Evens out the nodes' clients by disconnecting the surplus of the fullest, as after restarts. */
-@NullMarked
-package io.rotamq.server.rebalance;
-
-import org.jspecify.annotations.NullMarked;

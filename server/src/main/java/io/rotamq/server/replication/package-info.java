@@ -1,5 +1,0 @@
-/** Wires replication into the broker: its start, its metrics and its admin routes. */
-@NullMarked
-package io.rotamq.server.replication;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Runtime sharing rules: applied to groups, stored locally, and agreed through etcd. */
-@NullMarked
-package io.rotamq.server.sharing;
-
-import org.jspecify.annotations.NullMarked;

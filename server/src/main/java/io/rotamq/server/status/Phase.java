@@ -1,8 +1,0 @@
-package io.rotamq.server.status;
-
-/** The broker's lifecycle state. */
-public enum Phase {
-    STARTING,
-    READY,
-    STOPPING
-}

@@ -1,5 +1,0 @@
-/** What the broker reports about itself: its phase, storage health and cluster membership. */
-@NullMarked
-package io.rotamq.server.status;
-
-import org.jspecify.annotations.NullMarked;

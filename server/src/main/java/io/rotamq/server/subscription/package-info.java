@@ -1,5 +1,0 @@
-/** Non-shared subscriptions in the admin API: the list of all, and subscribing over HTTP. */
-@NullMarked
-package io.rotamq.server.subscription;
-
-import org.jspecify.annotations.NullMarked;

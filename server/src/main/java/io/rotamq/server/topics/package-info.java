@@ -1,5 +1,0 @@
-/** The tree of the topics that are being published, kept only while somebody asks for it. */
-@NullMarked
-package io.rotamq.server.topics;
-
-import org.jspecify.annotations.NullMarked;
