@@ -129,7 +129,7 @@ public final class DeadLetterService {
         return topic == null || !hasSubscriber(group, topic) ? store.name().orElse(null) : null;
     }
 
-    /** Whether a group other than the group's own matches the topic. */
+    /** Whether a subscription other than the group's own matches the topic. */
     private boolean hasSubscriber(SubscriptionFilter group, TopicName topic) {
         return !streams.host().routes().match(topic).without(group.toString()).isEmpty();
     }

@@ -91,7 +91,7 @@ record GroupAdmission(Routes routes, EventLoop loop, @Nullable Cluster cluster) 
         boolean chooses = false;
         if (request.kind() == Kind.PLAIN
                 && request.request() instanceof ChoiceRequest.Asked asked) {
-            // A worker from before workers could choose repeats its request, now with effect.
+            // A worker that joined before there was a choice repeats its request, now with effect.
             chooses = subscribed ? choice == null : first;
             ClientChoice wanted = chooses ? choose(asked, rules, choice, request) : choice;
             String refusal = refusal(asked, rules, wanted);

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The group that a durable group serves. */
+/** The workers that a durable group serves. */
 public interface WorkerPool {
     /** Sets what to run, on any thread, when workers change or regain credit. */
     void onChange(Runnable wake);

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The one declaration of each option of a group. Settings, rules, subscriptions and their stored
+ * The one declaration of each option of a group. Settings, rules, durable groups and their stored
  * form, flags, the API's schema, the dashboard's forms and the reference page derive from it.
  *
  * @param index its place among the declarations, which is the order in which options are shown

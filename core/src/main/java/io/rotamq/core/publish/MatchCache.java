@@ -47,7 +47,7 @@ public final class MatchCache {
                 : new Routes.Match(match.shards(), match.peers(), Arrays.copyOf(live, count));
     }
 
-    /** Uncached, and with the groups that are durable groups. */
+    /** Uncached, and with the durable groups. */
     Routes.Match all(TopicName topic) {
         return routes.match(topic);
     }

@@ -220,8 +220,8 @@ public final class OwnedPartitions {
     }
 
     /**
-     * Starts a group. Call it before the group stops getting live messages, so that none falls in
-     * between.
+     * Starts a durable group. Call it before the plain one stops getting live messages, so that
+     * none falls in between.
      *
      * @param isNew false if it was found in the store
      * @param cutover null unless the group takes over a plain group

@@ -328,7 +328,10 @@ public final class Streams {
         backend().status(stream, then);
     }
 
-    /** What each group would do with a new record; nothing unless this node leads its partition. */
+    /**
+     * What each durable group would do with a new record; nothing unless this node leads its
+     * partition.
+     */
     public synchronized void preview(
             StreamDefinition stream, String key, Consumer<List<DispatchPreview>> then) {
         if (catalog.streams().contains(stream)) {

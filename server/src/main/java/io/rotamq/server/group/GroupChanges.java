@@ -24,9 +24,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Changes options where they are in force: in a durable group's group, and otherwise in a rule.
- * Every route that sets options ends here, so that a change takes effect, is refused, or says which
- * groups it left out.
+ * Changes options where they are in force: in a durable group's definition, and otherwise in a
+ * rule. Every route that sets options ends here, so that a change takes effect, is refused, or says
+ * which groups it left out.
  */
 public record GroupChanges(GroupDirectory groups) {
     static final List<String> ADMISSION = GroupOption.keysIn(GroupOption.Scope.ADMISSION);
@@ -60,7 +60,7 @@ public record GroupChanges(GroupDirectory groups) {
             throw ApiException.badRequest("a new group needs a share name and a topic filter");
         }
         GroupName name = GroupName.parse(share, filter);
-        // A group does not hold these; they are checked first, and set last.
+        // A definition does not hold these; they are checked first, and set last.
         Map<String, String> ofRule = new LinkedHashMap<>(options);
         ofRule.keySet().removeIf(key -> !key.equals(PAUSED) && !ADMISSION.contains(key));
         options.keySet().removeAll(ofRule.keySet());

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes a group of either kind. A plain one, whose workers must all be offline, goes by ending
- * their groups on every node. Sessions that hold anything else stay.
+ * their subscriptions on every node. Sessions that hold anything else stay.
  */
 final class GroupDeletion {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -282,7 +282,7 @@ final class GroupProblems {
                                 .anyMatch(JobStatus.WorkerJobs::explicit));
     }
 
-    /** Neither a stream nor a group other than the group's own takes its dead letters. */
+    /** Neither a stream nor a subscription other than the group's own takes its dead letters. */
     static Optional<Problem> unread(
             GroupName name, @Nullable TopicName topic, GroupDirectory groups) {
         if (topic == null

@@ -22,8 +22,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is really in force for a group: its group's options and figures if it is durable, else its
- * rule's.
+ * What is really in force for a group: its stream's options and figures for it if it is durable,
+ * else its rule's.
  *
  * @param settings what the rules give it
  * @param status null for a plain group
@@ -71,7 +71,7 @@ record GroupState(
         return status == null ? settings.get(GroupOption.PAUSED) : status.definition().paused();
     }
 
-    /** Of a durable group, only the options that a group stores count. */
+    /** Of a durable group, only the options that its definition stores count. */
     GroupOptions inForce() {
         return status == null ? settings.options() : status.definition().options();
     }

@@ -21,9 +21,9 @@ public record Conversions(Streams streams, StreamService service) {
     private static final Duration IMPORT_POLL = Duration.ofMillis(5);
 
     /**
-     * Makes a plain group a durable group with equivalent options, in the stream that fits it or in
-     * a new one. Its workers stay connected. Waits a few seconds for its backlog to move; see
-     * {@link #importProgress}.
+     * Makes a plain group durable, with equivalent options, in the stream that fits it or in a new
+     * one. Its workers stay connected. Waits a few seconds for its backlog to move; see {@link
+     * #importProgress}.
      */
     public GroupConversion.Outcome makeDurable(SubscriptionFilter group, Map<?, ?> request)
             throws StreamException {

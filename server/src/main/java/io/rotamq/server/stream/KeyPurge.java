@@ -175,7 +175,7 @@ final class KeyPurge {
         return first.isEmpty() ? Long.MAX_VALUE : first.getFirst().offset();
     }
 
-    /** The later jobs of a changing group have no group yet that would count them. */
+    /** The later jobs of a changing group have no cursor yet that would count them. */
     private long countJobs(Place place, PurgeReply reply) {
         GroupDefinition group = streams.catalog().reservedStreams().get(place.stream().name());
         if (group == null || reply.jobs() > 0 || reply.records() == 0) {

@@ -9,9 +9,6 @@ import java.util.List;
 /**
  * The messages of the protocol between nodes. A request carries an id that its sender's process
  * never reuses. A receiver that sees an id twice repeats its answer and does nothing else.
- *
- * <p>In the names, a <em>lane</em> is the queue of one routing key in a {@code key_shared} group,
- * and <em>room</em> is free credit in a worker's window.
  */
 public sealed interface Frame {
     /** The id of a request that gets no answer. */

@@ -35,8 +35,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection of a worker as a worker: carries deliveries to the session's shard, and their
- * results back. The methods of {@link JobHost} run on the session's shard.
+ * One connection of a worker, bound to its durable group: carries deliveries to the session's
+ * shard, and their results back. The methods of {@link JobHost} run on the session's shard.
  */
 public final class BoundWorker implements WorkerConnection, JobHost, WorkerLoad {
     /** Waiting behind shorter jobs costs too little to advise on. */

@@ -27,17 +27,17 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents the local workers of a group as the workers of a durable group. The group ends with its
- * last session and may begin again, so it is looked up after each change. Owned by the stream's
- * shard, but for the calls of {@link GroupSource}.
+ * Binds the workers of this node to their durable group. Their {@link Group} ends with its last
+ * session and may begin again, so it is looked up after each change. Owned by the stream's shard,
+ * but for the calls of {@link GroupSource}.
  */
 public final class GroupBinding implements GroupSource, WorkerPool {
     public static final String NEEDS_QOS_1 =
             "a durable group needs an acknowledgement of each job: subscribe with QoS 1";
 
     /**
-     * How long deliveries from before the binding can hold the group up while no worker completes
-     * one.
+     * How long deliveries from before the binding can hold the durable group up while no worker
+     * completes one.
      */
     private static final long MAX_DRAIN_MILLIS = 30_000;
 

@@ -1,4 +1,4 @@
-/** Presents the workers of a group as the workers of its durable group. */
+/** Binds the workers that have subscribed on this node to their durable group. */
 @NullMarked
 package io.rotamq.core.durablegroup.binding;
 

@@ -143,7 +143,7 @@ final class GroupChange {
         }
     }
 
-    /** The identifier of the group's present group. */
+    /** The group's identifier in its present stream. */
     long group() {
         return group;
     }

@@ -115,7 +115,7 @@ public final class RunningChanges {
         return currentNames;
     }
 
-    /** The same for all the groups that a group has, one after another, by its changes. */
+    /** The same in all the streams that a group has, one after another, by its changes. */
     public GroupCounts counts(GroupDefinition group) {
         return counts.computeIfAbsent(group.firstId(), _ -> new GroupCounts());
     }
@@ -223,7 +223,7 @@ public final class RunningChanges {
         return () -> added.start(hold, published ? local.nodes() : null);
     }
 
-    /** A group has ended; if that completes a change, the group has another by now. */
+    /** A group has left a stream; if that completes a change, it has another by now. */
     private Runnable left(GroupDefinition group, Catalog after) {
         SubscriptionFilter name = group.group();
         if (!continues(after, name)) {

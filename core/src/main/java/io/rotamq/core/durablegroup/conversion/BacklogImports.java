@@ -73,7 +73,7 @@ public final class BacklogImports {
         }
     }
 
-    /** Starts the import of a new group, if it has one, once its group is bound. */
+    /** Starts the import of a new durable group, if it has one, once its workers are bound. */
     public void start(GroupDefinition added, @Nullable Cutover cutover) {
         BacklogImport prepared = running.get(added.id());
         if (prepared != null) {

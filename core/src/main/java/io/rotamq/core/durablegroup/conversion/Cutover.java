@@ -91,7 +91,7 @@ public final class Cutover {
      * Call it before the new catalog is installed, and {@link #start} it once the groups are bound.
      *
      * @param mayHold false if no cut is needed, whatever the groups' starts
-     * @return null if none of the added groups has a group yet
+     * @return null if none of the added groups exists as a plain one
      */
     public static @Nullable Cutover begin(
             TargetStream stream,
@@ -110,7 +110,7 @@ public final class Cutover {
                 : new Cutover(stream, host, loop, moving, mayHold && needsCut);
     }
 
-    /** This cutover if it moves the group's group, else null. */
+    /** This cutover if it moves that group, else null. */
     public static @Nullable Cutover of(@Nullable Cutover cutover, GroupDefinition group) {
         return cutover != null && cutover.groups.contains(group) ? cutover : null;
     }

@@ -105,7 +105,7 @@ public final class Routes {
         return trie.epoch();
     }
 
-    /** The groups that are durable groups. */
+    /** The durable groups. */
     public GroupSources sources() {
         return sources;
     }

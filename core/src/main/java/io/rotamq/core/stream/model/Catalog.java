@@ -152,7 +152,7 @@ public final class Catalog {
                                         && capturing(topic).equals(Optional.of(stream)));
     }
 
-    /** The stream that a group is a durable group of. */
+    /** The stream of a durable group. */
     public Optional<StreamDefinition> serving(SubscriptionFilter group) {
         return streams.values().stream()
                 .filter(stream -> stream.group(group).isPresent())

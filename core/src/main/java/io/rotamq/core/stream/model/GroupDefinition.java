@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id names its cursors; 0 until the catalog assigns it
  * @param start where it begins when it is created
- * @param options those {@linkplain GroupOption#OF_DURABLE_GROUPS of groups}; the others have their
- *     defaults
+ * @param options those {@linkplain GroupOption#OF_DURABLE_GROUPS of durable groups}; the others
+ *     have their defaults
  * @param formerFilters those that it had before; its share name stays reserved with them
  * @param formerStreams those that it has left, oldest first; the present one and later ones from
  *     the seal of the change that leaves them

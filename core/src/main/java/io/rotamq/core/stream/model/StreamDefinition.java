@@ -156,7 +156,7 @@ public record StreamDefinition(
         return found.getFirst();
     }
 
-    /** Adds a group, or replaces the one of the same group. */
+    /** Adds a group, or replaces the one with the same name and filter. */
     public StreamDefinition with(GroupDefinition group) {
         List<GroupDefinition> all = new ArrayList<>(groups);
         group(group.group())

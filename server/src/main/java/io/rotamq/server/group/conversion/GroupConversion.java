@@ -113,7 +113,7 @@ public final class GroupConversion {
         return dryRun;
     }
 
-    /** The stream with the group as its group. */
+    /** The stream with the group added. */
     public Outcome plan(Catalog catalog) throws StreamException {
         Optional<StreamDefinition> serving = catalog.serving(group);
         if (serving.isPresent()) {

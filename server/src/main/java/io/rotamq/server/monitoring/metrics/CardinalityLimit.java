@@ -11,9 +11,9 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
- * Selects the groups or subscriptions that get series of their own. The largest backlogs win, since
- * alerts and autoscalers need those; on a tie the previous selection wins, which limits series
- * churn. Thread-safe.
+ * Selects the groups that get series of their own. The largest backlogs win, since alerts and
+ * autoscalers need those; on a tie the previous selection wins, which limits series churn.
+ * Thread-safe.
  */
 public final class CardinalityLimit<T> {
     public static final int LIMIT = 1_000;

@@ -28,7 +28,7 @@ public final class SessionTrace {
     private final @Nullable String group;
 
     /**
-     * @param group null for a plain or a durable group
+     * @param group null for a non-shared subscription or a durable group
      */
     public SessionTrace(
             Tracer tracer,
