@@ -89,6 +89,12 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
         return entry.message().arrival() >= 0 && (ref == null || !ref.stored().wasPaged());
     }
 
+    /** Whether it was loaded from the segments with that boundary, or from later ones. */
+    static boolean wasLoadedAfter(BacklogEntry entry, long boundary) {
+        MessageRef ref = entry.ref();
+        return ref != null && ref.stored().wasLoadedAfter(boundary);
+    }
+
     /** Tests whether an entry follows recovered segments. No new one precedes a hand-over. */
     static Predicate<BacklogEntry> follows(List<SegmentRecord> segments) {
         long boundary = segments.stream().mapToLong(SegmentRecord::boundary).max().orElseThrow();

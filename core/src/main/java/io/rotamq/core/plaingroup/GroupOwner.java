@@ -15,8 +15,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -156,12 +158,36 @@ public final class GroupOwner {
     /**
      * Restores the paged part of a backlog, and the recovered entries that follow it.
      *
+     * <p>A process that has crashed before this call may have begun to page on its own. Its
+     * segments then have a later boundary, and all its messages follow the earlier segments.
+     *
      * @param entries all recovered entries, in order and counted as pending
      * @return those that precede the pages, which the caller must queue in the same task
      */
     public List<BacklogEntry> restorePages(
             Group group, List<SegmentRecord> segments, List<BacklogEntry> entries) {
-        Predicate<BacklogEntry> follows = BacklogPages.follows(segments);
+        NavigableMap<Long, List<SegmentRecord>> byBoundary =
+                segments.stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        SegmentRecord::boundary,
+                                        TreeMap::new,
+                                        Collectors.toList()));
+        List<BacklogEntry> head = entries;
+        Predicate<BacklogEntry> loadedLater = _ -> false;
+        for (long boundary : byBoundary.descendingKeySet()) {
+            List<SegmentRecord> part = Objects.requireNonNull(byBoundary.get(boundary));
+            head = prependPages(group, part, head, BacklogPages.follows(part).or(loadedLater));
+            loadedLater = entry -> BacklogPages.wasLoadedAfter(entry, boundary);
+        }
+        return head;
+    }
+
+    private List<BacklogEntry> prependPages(
+            Group group,
+            List<SegmentRecord> segments,
+            List<BacklogEntry> entries,
+            Predicate<BacklogEntry> follows) {
         Map<Boolean, List<BacklogEntry>> parts =
                 entries.stream().collect(Collectors.partitioningBy(follows));
         List<BacklogEntry> tail = parts.getOrDefault(true, List.of());

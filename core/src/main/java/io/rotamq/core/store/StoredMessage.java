@@ -76,6 +76,11 @@ public final class StoredMessage {
         return (id & LOADED) != 0;
     }
 
+    /** Whether it was loaded from a page after that id was generated. */
+    public boolean wasLoadedAfter(long earlier) {
+        return id > (earlier | LOADED);
+    }
+
     /** A message read from the store, without references so far. */
     public static StoredMessage recovered(long id) {
         StoredMessage stored = immediate(id);
