@@ -231,7 +231,7 @@ public final class RemoteDeliveries {
         if (ref == null || delivery.qos != 2) {
             return false;
         }
-        if (delivery.peer.hasStore()) {
+        if (delivery.peer.keepsReceipts()) {
             delivery.forward =
                     new ForwardKey(
                             delivery.peer.name(),

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * monitor of {@link MembershipIndex}; any thread may read the flags and workers.
  */
 public final class Peer implements LogSubject {
+    /** The feature level from which every node has a store with receipts. */
+    private static final int RECEIPTS_LEVEL = 6;
+
     private final String name;
     private final DuplicateFilter duplicates = new DuplicateFilter();
     private final Map<String, RemoteSession> workers = new ConcurrentHashMap<>();
@@ -219,6 +222,15 @@ public final class Peer implements LogSubject {
     /** Whether it has a store that it has not handed over. */
     public boolean hasStore() {
         return hasStore;
+    }
+
+    /**
+     * Whether a QoS 2 message that it leaves unanswered can be decided later. That holds after it
+     * has retired too, since it then accepts none.
+     */
+    public boolean keepsReceipts() {
+        NodeRecord current = record;
+        return hasStore || (current != null && current.featureLevel() >= RECEIPTS_LEVEL);
     }
 
     /** Whether it is registered, or publishes still match its non-shared subscriptions. */
