@@ -70,6 +70,24 @@ final class MessageForwarding {
         router.owners.afterSnapshot(() -> loop.execute(forwarder::awaitRoutes));
     }
 
+    /**
+     * A frozen copy has been sent. Without the registry this node cannot see that the move is
+     * committed, while the new owner already waits for its heartbeats.
+     */
+    void awaitCommit(SessionEntry entry) {
+        loop.schedule(
+                HEARTBEAT_MILLIS,
+                () -> {
+                    if (entry.migrationState() == MigrationState.OFFERED
+                            && entry.equals(sessions.find(entry.clientId()))) {
+                        if (router.cluster.isOutdated()) {
+                            sendHeartbeat(entry);
+                        }
+                        awaitCommit(entry);
+                    }
+                });
+    }
+
     /** A node without the registry does not know where the session is, so it tells all. */
     private void sendHeartbeat(SessionEntry entry) {
         SessionSnapshot heartbeat = snapshots.heartbeat(entry);

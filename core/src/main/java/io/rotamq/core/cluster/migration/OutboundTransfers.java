@@ -43,6 +43,7 @@ final class OutboundTransfers {
     private final SessionLifecycle sessions;
     private final SessionSnapshots snapshots;
     private final ReliableSender sender;
+    private final MessageForwarding forwarding;
     private final TransferQueue queue;
     private final Set<SessionEntry> offered = new HashSet<>();
     private Iterator<SessionEntry> candidates = Collections.emptyIterator();
@@ -52,12 +53,14 @@ final class OutboundTransfers {
             MigrationLoop loop,
             SessionLifecycle sessions,
             SessionSnapshots snapshots,
-            ReliableSender sender) {
+            ReliableSender sender,
+            MessageForwarding forwarding) {
         this.router = router;
         this.loop = loop;
         this.sessions = sessions;
         this.snapshots = snapshots;
         this.sender = sender;
+        this.forwarding = forwarding;
         this.queue = new TransferQueue(loop::execute);
     }
 
@@ -112,6 +115,9 @@ final class OutboundTransfers {
 
     private void transmit(SessionEntry entry, Request request, boolean willDue, Runnable done) {
         SessionSnapshot snapshot = snapshots.snapshot(entry);
+        if (entry.snapshots() == SessionEntry.Snapshots.NONE) {
+            forwarding.awaitCommit(entry);
+        }
         entry.snapshots(
                 entry.snapshots() == SessionEntry.Snapshots.NONE
                         ? SessionEntry.Snapshots.LATEST

@@ -44,7 +44,6 @@ public final class SessionMigration {
         this.sessions = shard.sessions();
         this.sender = new ReliableSender(loop, router.peers);
 
-        this.outbound = new OutboundTransfers(router, loop, sessions, snapshots, sender);
         this.owned =
                 new OwnedSessions(
                         router,
@@ -61,6 +60,8 @@ public final class SessionMigration {
         this.forwarding =
                 new MessageForwarding(
                         router, loop, sessions, snapshots, sender, shard.clusterShard());
+        this.outbound =
+                new OutboundTransfers(router, loop, sessions, snapshots, sender, forwarding);
         this.copies = new SupersededCopies(router, loop, sessions, owned, forwarding);
         this.interrupted = new InterruptedTransfers(router, loop, sessions, sender, forwarding);
 

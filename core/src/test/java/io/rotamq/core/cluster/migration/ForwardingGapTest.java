@@ -358,4 +358,33 @@ class ForwardingGapTest {
 
         assertAllArriveInOrder();
     }
+
+    @Test
+    void itAlsoWaitsForOneThatHasLostTheRegistryBeforeTheMoveWasCommitted() {
+        move(
+                true,
+                () -> {
+                    world.links.jam("n2", "n1");
+                    publish(1, "1");
+                    world.links.lose(
+                            frame -> {
+                                if (frame instanceof Frame.Session) {
+                                    world.box("n1").registry.partition();
+                                }
+                                return false;
+                            });
+                });
+        world.links.lose(null);
+        world.links.release("n2", "n1");
+        // The lease of n1 does not expire, so its links stay up.
+        world.registries.halt();
+        publish(1, "2");
+        world.pass(15_000);
+        publish(1, "3");
+        world.registries.resume();
+        world.box("n1").registry.heal();
+        world.pass(5_000);
+
+        assertAllArriveInOrder();
+    }
 }
