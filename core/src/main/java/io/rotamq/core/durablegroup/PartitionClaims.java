@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +59,12 @@ final class PartitionClaims {
     private long nextSave = Long.MIN_VALUE;
     private boolean ready;
 
-    private record Received(LeaseReport report, Consumer<LeaseConfirmation> reply) {}
+    /** Without a reply, it was relayed. */
+    private record Received(LeaseReport report, @Nullable Consumer<LeaseConfirmation> reply) {
+        boolean isOf(LeaseReport other) {
+            return report.id().worker() == other.id().worker();
+        }
+    }
 
     PartitionClaims(PartitionDispatcher dispatcher, InFlight deliveries) {
         this.dispatcher = dispatcher;
@@ -187,7 +193,11 @@ final class PartitionClaims {
                                         each.millisLeft()));
     }
 
-    void receive(LeaseReport report, Consumer<LeaseConfirmation> reply) {
+    void receive(LeaseReport report, @Nullable Consumer<LeaseConfirmation> reply) {
+        if (reply == null) {
+            receiveRelayed(report);
+            return;
+        }
         long unique = Rendezvous.mix(context.loop.clock().wallMillis()) ^ context.groupId();
         if (leases.renew(report, context.loop.now(), unique)) {
             context.workers.setExpired(report.id().worker(), false);
@@ -195,8 +205,17 @@ final class PartitionClaims {
                 ready &= report.state() != LeaseReport.State.CONNECTED;
             }
             // Each report is complete, so of those that wait only the latest matters.
-            reports.removeIf(each -> each.report().id().worker() == report.id().worker());
+            reports.removeIf(each -> each.isOf(report));
             reports.add(new Received(report, reply));
+            applyNext();
+        }
+    }
+
+    /** It may be older than a report that came directly, so it replaces none of those. */
+    private void receiveRelayed(LeaseReport report) {
+        if (leases.isCurrent(report.id())) {
+            reports.removeIf(each -> each.isOf(report) && each.reply() == null);
+            reports.add(new Received(report, null));
             applyNext();
         }
     }
@@ -264,6 +283,13 @@ final class PartitionClaims {
                 deliveries.ended(delivery, each.result());
             }
         }
+        Consumer<LeaseConfirmation> reply = received.reply();
+        if (reply == null) {
+            // A job may still be on its way there, so none goes back before the lease has ended.
+            Set<JobName> running = Set.copyOf(report.running());
+            unnamed.forEach((name, delivery) -> delivery.undelivered = !running.contains(name));
+            return;
+        }
         List<JobName> refused = grant(report, unnamed, records);
         if (refused.isEmpty()) {
             leases.claimed(report.id().worker());
@@ -275,7 +301,7 @@ final class PartitionClaims {
                         report.mark(),
                         refused,
                         List.copyOf(dispatcher.givingUp));
-        unconfirmed.put(report.id(), () -> received.reply().accept(confirmation));
+        unconfirmed.put(report.id(), () -> reply.accept(confirmation));
         if (!ready || report.state() != LeaseReport.State.CONNECTED) {
             expire();
         }

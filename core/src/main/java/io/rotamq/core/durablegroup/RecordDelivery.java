@@ -48,6 +48,9 @@ final class RecordDelivery implements JobListener {
     /** Set once this dispatcher has let its worker go on with it. */
     boolean everGranted;
 
+    /** Set if the last word of its worker's node, a relayed report, did not name it. */
+    boolean undelivered;
+
     private @Nullable JobResult loss;
 
     /** Set if the delay that followed it is stored. */
@@ -93,12 +96,16 @@ final class RecordDelivery implements JobListener {
     /** Its worker is back, or was never away. */
     void granted() {
         everGranted = true;
+        undelivered = false;
         loss = null;
     }
 
     /** Its result if the lease ends now. */
     JobResult loss() {
-        return loss == null ? JobResult.Kind.RETURNED.result() : loss;
+        JobResult result = loss == null ? JobResult.Kind.RETURNED.result() : loss;
+        return undelivered && result.kind() == JobResult.Kind.RETURNED
+                ? JobResult.givenBack()
+                : result;
     }
 
     /** Whether a report of that connection must name it, since it cannot be on its way there. */

@@ -17,6 +17,7 @@ public record LeaseRules(
         long duration, long interval, int partitions, String type, String order, int lastAttempt) {
     private static final long MIN_INTERVAL = 20;
     private static final long MAX_INTERVAL = 2_000;
+    private static final long CONFIRMATION_MILLIS = 1_000;
 
     static final LeaseRules NONE = new LeaseRules(0, MAX_INTERVAL, 0, "shared", "none", 0);
 
@@ -47,6 +48,11 @@ public record LeaseRules(
     /** With {@code retry-for}, no number of attempts tells a worker that it has the last. */
     public static int lastAttemptOf(GroupDefinition group) {
         return group.get(GroupOption.RETRY_FOR) > 0 ? 0 : group.retry().maximumAttempts();
+    }
+
+    /** A partition counts as silent when it has confirmed no report for so long. */
+    public long silence() {
+        return interval + CONFIRMATION_MILLIS;
     }
 
     /** The part of the lease for which jobs may run. The rest is for their handlers to stop. */

@@ -135,6 +135,62 @@ class ClusterLeaseTest extends LeaseContract<StreamCluster> {
         assertThat(worker.runningPayloads()).containsExactly("k:0");
     }
 
+    /** A worker at n3 of a group whose partitions n1 and n3 lead. It runs {@code k:0} of n1. */
+    private LeaseClient busyAtALeader() {
+        world.declare(GroupType.KEY_SHARED, 3, options(0));
+        lead("n3");
+        world.at("n3");
+        LeaseClient worker = busyWorker();
+        int partition = Integer.parseInt(LeaseClient.name(worker.seen.getFirst()).split("[/.]")[2]);
+        var places = world.node.streams().slotStatus(StreamWorld.STREAM).places();
+        world.slots.transfer(places.get(partition).slot(), "n1");
+        pass(2_000);
+        return worker;
+    }
+
+    @Test
+    void aResultReachesItsLeaderThroughAnotherNode() {
+        LeaseClient worker = busyAtALeader();
+        world.at("n2");
+        LeaseClient other = worker("b", 1);
+        world.network.cut("n3", "n1");
+        worker.end("k:0", "done");
+        pass(20_000);
+        assertThat(worker.isConnected()).isTrue();
+        assertThat(other.payloads()).containsExactly("k:1");
+    }
+
+    @Test
+    void aJobThatIsLostOnItsWayLosesNoAttempt() {
+        LeaseClient worker = busyAtALeader();
+        assertFinishesBothOnce(worker);
+        world.network.cut("n3", "n1");
+        world.at("n2");
+        world.publish(1, "k");
+        LeaseClient other = worker("b", 1);
+        pass(20_000);
+        assertThat(other.payloads()).containsExactly("k:2");
+        assertThat(other.seen.getFirst().attempt()).isOne();
+    }
+
+    @Test
+    void aWorkerWhoseNodeIsCutOffTakesItsResultToAnother() {
+        declare(GroupType.KEY_SHARED);
+        LeaseClient worker = busyAtThirdNode();
+        world.at("n2");
+        LeaseClient other = worker("b", 1);
+        world.isolate("n3");
+        worker.end("k:0", "done");
+        pass(8_000);
+        assertThat(worker.isConnected()).isFalse();
+        world.at("n2");
+        worker.connect();
+        pass(20_000);
+        assertThat(other.payloads()).doesNotContain("k:0");
+        assertThat(worker.payloads()).containsOnlyOnce("k:0");
+        assertThat(worker.unsaved()).isZero();
+    }
+
     @Test
     void aWorkerWhoseNodeWasCutOffForLongerThanItsLeaseIsTold() {
         declare(GroupType.KEY_SHARED);

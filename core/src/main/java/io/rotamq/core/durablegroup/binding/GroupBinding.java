@@ -216,7 +216,7 @@ public final class GroupBinding implements GroupSource, WorkerPool {
 
     @Override
     public void onLeaseReport(LeaseLeader leader) {
-        leases.reportTo(report -> leader.receive(report, _ -> true, leases::confirmed));
+        leases.reportTo((report, _) -> leader.receive(report, _ -> true, leases::confirmed));
     }
 
     /** Such a worker has subscribed before the group was durable, and could finish no job. */

@@ -11,6 +11,7 @@ import io.rotamq.core.stream.peer.PeerMessage.Deliveries;
 import io.rotamq.core.stream.peer.PeerMessage.Evict;
 import io.rotamq.core.stream.peer.PeerMessage.Feedback;
 import io.rotamq.core.stream.peer.PeerMessage.LeaseConfirmed;
+import io.rotamq.core.stream.peer.PeerMessage.LeaseRelayed;
 import io.rotamq.core.stream.peer.PeerMessage.LeaseReported;
 import io.rotamq.core.stream.peer.PeerMessage.OfGroup;
 import io.rotamq.core.stream.peer.PeerMessage.PermitDemand;
@@ -85,6 +86,7 @@ public final class ClusterGroup {
             case RunningAttempts running -> leaderSide.receive(from, running);
             case AttemptResults results -> leaderSide.receive(results);
             case LeaseReported report -> leaderSide.receive(from, report);
+            case LeaseRelayed report -> leaderSide.receive(from, report);
             case LeaseConfirmed confirmed -> workerSide.receive(from, confirmed);
             case PermitDemand demand -> pace.receive(from, demand);
             case PermitGrant grant -> pace.receive(from, grant);

@@ -15,6 +15,7 @@ import io.rotamq.core.stream.peer.PeerMessage.Deliveries;
 import io.rotamq.core.stream.peer.PeerMessage.Evict;
 import io.rotamq.core.stream.peer.PeerMessage.Feedback;
 import io.rotamq.core.stream.peer.PeerMessage.LeaseConfirmed;
+import io.rotamq.core.stream.peer.PeerMessage.LeaseRelayed;
 import io.rotamq.core.stream.peer.PeerMessage.LeaseReported;
 import io.rotamq.core.stream.peer.PeerMessage.RunningAttempts;
 import io.rotamq.core.stream.peer.PeerMessage.Superseded;
@@ -272,10 +273,16 @@ final class LocalWorkers implements WorkerQueue.Listener {
         }
     }
 
-    private void report(LeaseReport report) {
+    private void report(LeaseReport report, List<Integer> silent) {
         sendFeedback();
         LeaseReported message = new LeaseReported(definition.id(), peers.epochs(), report);
         peers.leaders().forEach(leader -> peers.send(leader, message));
+        if (!silent.isEmpty()) {
+            LeaseRelayed relayed = new LeaseRelayed(definition.id(), silent, false, report);
+            peers.all().stream()
+                    .filter(peer -> !peer.node().equals(peers.self()))
+                    .forEach(peer -> peers.send(peer, relayed));
+        }
     }
 
     void receive(StreamPeer from, LeaseConfirmed message) {

@@ -14,6 +14,7 @@ import io.rotamq.core.stream.peer.PeerMessage.AttemptResult;
 import io.rotamq.core.stream.peer.PeerMessage.AttemptResults;
 import io.rotamq.core.stream.peer.PeerMessage.Feedback;
 import io.rotamq.core.stream.peer.PeerMessage.LeaseConfirmed;
+import io.rotamq.core.stream.peer.PeerMessage.LeaseRelayed;
 import io.rotamq.core.stream.peer.PeerMessage.LeaseReported;
 import io.rotamq.core.stream.peer.PeerMessage.RunningAttempts;
 import io.rotamq.core.stream.peer.PeerMessage.Settlement;
@@ -230,6 +231,21 @@ final class RemoteGroup implements WorkerPool {
                 message.report(),
                 at -> peers.ownEpoch(at) != 0 && message.epochs().get(at) == peers.ownEpoch(at),
                 each -> peers.send(from, new LeaseConfirmed(definition.id(), each)));
+    }
+
+    void receive(StreamPeer from, LeaseRelayed message) {
+        List<Integer> partitions = message.partitions();
+        if (message.passedOn()) {
+            leases.receive(message.report(), partitions::contains, null);
+            return;
+        }
+        LeaseRelayed passed = new LeaseRelayed(definition.id(), partitions, true, message.report());
+        partitions.stream()
+                .map(peers::leader)
+                .filter(Objects::nonNull)
+                .filter(leader -> !leader.equals(from) && !leader.node().equals(peers.self()))
+                .distinct()
+                .forEach(leader -> peers.send(leader, passed));
     }
 
     void receive(AttemptResults message) {

@@ -1,20 +1,36 @@
 package io.rotamq.core.stream.peer;
 
 import io.rotamq.core.stream.peer.PeerMessage.LeaseConfirmed;
+import io.rotamq.core.stream.peer.PeerMessage.LeaseRelayed;
 import io.rotamq.core.stream.peer.PeerMessage.LeaseReported;
 import io.rotamq.core.worker.JobName;
 import io.rotamq.core.worker.lease.LeaseConfirmation;
 import io.rotamq.core.worker.lease.LeaseId;
 import io.rotamq.core.worker.lease.LeaseReport;
 
-/** Encodes {@link LeaseReported} and {@link LeaseConfirmed}. */
+/** Encodes {@link LeaseReported}, {@link LeaseRelayed} and {@link LeaseConfirmed}. */
 final class LeaseCodec {
     private LeaseCodec() {}
 
     static void write(Encoder out, LeaseReported message) {
-        LeaseReport report = message.report();
+        write(out.number(message.groupId()).list(message.epochs(), out::number), message.report());
+    }
+
+    static LeaseReported readReported(Decoder in) {
+        return new LeaseReported(in.number(), in.list(in::number), readReport(in));
+    }
+
+    static void write(Encoder out, LeaseRelayed message) {
+        out.number(message.groupId()).integers(message.partitions()).flag(message.passedOn());
+        write(out, message.report());
+    }
+
+    static LeaseRelayed readRelayed(Decoder in) {
+        return new LeaseRelayed(in.number(), in.list(in::integer), in.flag(), readReport(in));
+    }
+
+    private static void write(Encoder out, LeaseReport report) {
         LeaseReport.Term term = report.term();
-        out.number(message.groupId()).list(message.epochs(), out::number);
         write(out, report.id()).text(report.clientId()).constant(report.state());
         out.number(term.duration()).number(term.silence()).number(term.interval());
         write(out, report.mark()).list(report.running(), each -> write(out, each));
@@ -23,21 +39,18 @@ final class LeaseCodec {
                 each -> AttemptCodec.write(write(out, each.name()), each.result()));
     }
 
-    static LeaseReported readReported(Decoder in) {
-        return new LeaseReported(
-                in.number(),
-                in.list(in::number),
-                new LeaseReport(
-                        readId(in),
-                        in.text(),
-                        in.constant(LeaseReport.State.values()),
-                        new LeaseReport.Term(in.number(), in.number(), in.number()),
-                        readMark(in),
-                        in.list(() -> readName(in)),
-                        in.list(
-                                () ->
-                                        new LeaseReport.Result(
-                                                readName(in), AttemptCodec.readJobResult(in)))));
+    private static LeaseReport readReport(Decoder in) {
+        return new LeaseReport(
+                readId(in),
+                in.text(),
+                in.constant(LeaseReport.State.values()),
+                new LeaseReport.Term(in.number(), in.number(), in.number()),
+                readMark(in),
+                in.list(() -> readName(in)),
+                in.list(
+                        () ->
+                                new LeaseReport.Result(
+                                        readName(in), AttemptCodec.readJobResult(in))));
     }
 
     static void write(Encoder out, LeaseConfirmed message) {

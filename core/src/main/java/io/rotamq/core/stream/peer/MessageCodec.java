@@ -95,6 +95,7 @@ final class MessageCodec {
             case RunningAttempts m -> AttemptCodec.write(out.number('J'), m);
             case AttemptResults m -> AttemptCodec.write(out.number('j'), m);
             case PeerMessage.LeaseReported m -> LeaseCodec.write(out.number('H'), m);
+            case PeerMessage.LeaseRelayed m -> LeaseCodec.write(out.number('Y'), m);
             case PeerMessage.LeaseConfirmed m -> LeaseCodec.write(out.number('h'), m);
             case PermitDemand m -> writeDemand(out.number('w'), m);
             case PermitGrant m ->
@@ -212,6 +213,7 @@ final class MessageCodec {
             case 'J' -> AttemptCodec.readRunning(in);
             case 'j' -> AttemptCodec.readResults(in);
             case 'H' -> LeaseCodec.readReported(in);
+            case 'Y' -> LeaseCodec.readRelayed(in);
             case 'h' -> LeaseCodec.readConfirmed(in);
             case 'w' -> readDemand(in);
             case 'g' -> new PermitGrant(in.number(), in.number(), in.integer());

@@ -241,5 +241,14 @@ public sealed interface PeerMessage {
      */
     record LeaseReported(long groupId, List<Long> epochs, LeaseReport report) implements OfGroup {}
 
+    /**
+     * A report for leaders that its node may not reach, by way of the other nodes.
+     *
+     * @param passedOn it comes from one of those, and goes no further
+     */
+    record LeaseRelayed(
+            long groupId, List<Integer> partitions, boolean passedOn, LeaseReport report)
+            implements OfGroup {}
+
     record LeaseConfirmed(long groupId, LeaseConfirmation confirmation) implements OfGroup {}
 }

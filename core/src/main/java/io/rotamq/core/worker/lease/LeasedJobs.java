@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -112,9 +113,16 @@ final class LeasedJobs {
         }
     }
 
-    void reportAll() {
-        running.values().forEach(job -> job.reported = true);
-        unsaved().forEach(job -> job.reported = true);
+    /** Puts the results of these partitions into the reports, also those that are yet to come. */
+    void reportAll(IntPredicate partitions) {
+        Stream.concat(running.values().stream(), unsaved())
+                .filter(job -> partitions.test(job.name.partition()))
+                .forEach(job -> job.reported = true);
+    }
+
+    /** Whether any job runs, or has a result that is not saved. */
+    boolean hasAny() {
+        return !running.isEmpty() || unsaved().findAny().isPresent();
     }
 
     List<LeaseReport.Result> resultsToReport() {

@@ -1,16 +1,20 @@
 package io.rotamq.core.worker.lease;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /** The leases of one group's workers at this node. Owned by the stream's shard. */
 public final class LocalLeases {
     private final Map<LeaseId, WorkerLease> leases = new LinkedHashMap<>();
-    private Consumer<LeaseReport> leaders = _ -> {};
+    private BiConsumer<LeaseReport, List<Integer>> leaders = (_, _) -> {};
 
-    /** Sets what carries a report to the leaders, behind the results that precede it. */
-    public void reportTo(Consumer<LeaseReport> sink) {
+    /**
+     * Sets what carries a report to the leaders, behind the results that precede it. It also gets
+     * the partitions that have stopped confirming.
+     */
+    public void reportTo(BiConsumer<LeaseReport, List<Integer>> sink) {
         leaders = sink;
     }
 
@@ -34,7 +38,7 @@ public final class LocalLeases {
         leases.remove(id, lease);
     }
 
-    void report(LeaseReport report) {
-        leaders.accept(report);
+    void report(LeaseReport report, List<Integer> silent) {
+        leaders.accept(report, silent);
     }
 }

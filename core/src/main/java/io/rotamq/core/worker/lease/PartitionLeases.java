@@ -164,6 +164,12 @@ public final class PartitionLeases {
         return lease != null && lease.stored && lease.connection >= id.connection();
     }
 
+    /** Whether that worker has a lease, and no later connection. */
+    public boolean isCurrent(LeaseId id) {
+        Lease lease = leases.get(id.worker());
+        return lease != null && lease.connection <= id.connection();
+    }
+
     public boolean contains(long worker) {
         return leases.containsKey(worker);
     }

@@ -3,6 +3,8 @@ package io.rotamq.core.worker.lease;
 import io.rotamq.core.worker.lease.LeaseReport.Mark;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +62,11 @@ final class Renewals {
         }
         promised = Math.max(promised, oldest.heartbeat());
         return oldest;
+    }
+
+    /** The partitions that have confirmed nothing since that time. */
+    List<Integer> silentSince(long time) {
+        return IntStream.range(0, marks.length).filter(i -> confirmedAt[i] < time).boxed().toList();
     }
 
     /** Whether the partition's leader keeps a job for as long as the worker may run it. */

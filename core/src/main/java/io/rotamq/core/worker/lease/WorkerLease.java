@@ -30,9 +30,6 @@ public final class WorkerLease {
     private static final long POLL_MILLIS = 100;
     private static final long NEVER = Long.MIN_VALUE;
 
-    /** How long a partition may take to confirm a report before it counts as silent. */
-    private static final long CONFIRMATION_MILLIS = 1_000;
-
     private final LeaseId id;
     private final Host host;
     private final LocalLeases leases;
@@ -262,7 +259,7 @@ public final class WorkerLease {
     }
 
     void leadersChanged() {
-        jobs.reportAll();
+        jobs.reportAll(_ -> true);
         requestReport();
     }
 
@@ -316,8 +313,7 @@ public final class WorkerLease {
                 .map(job -> job.name.partition())
                 .filter(renewals::has)
                 .forEach(used::set);
-        long patience = host.rules().lease().interval() + CONFIRMATION_MILLIS;
-        return renewals.promise(used, loop.now() - patience);
+        return renewals.promise(used, loop.now() - host.rules().lease().silence());
     }
 
     private void answer(@Nullable Mark promise) {
@@ -372,6 +368,10 @@ public final class WorkerLease {
         reportDue = false;
         reportedAt = loop.now();
         LeaseRules rules = host.rules().lease();
+        List<Integer> silent = renewals.silentSince(reportedAt - rules.silence());
+        if (!silent.isEmpty()) {
+            jobs.reportAll(silent::contains);
+        }
         leases.report(
                 new LeaseReport(
                         id,
@@ -383,7 +383,8 @@ public final class WorkerLease {
                                 rules.interval()),
                         new Mark(++reports, latest.number(), latest.heardAt() + rules.usable()),
                         jobs.running().stream().map(job -> job.name).toList(),
-                        jobs.resultsToReport()));
+                        jobs.resultsToReport()),
+                silent);
     }
 
     /** Reports go on without heartbeats, since the lease alone takes no job from a connection. */
@@ -408,7 +409,7 @@ public final class WorkerLease {
         if (rules.duration() > 0
                 && unrenewedSince != NEVER
                 && loop.now() - unrenewedSince > rules.duration() / 3
-                && !jobs.running().isEmpty()
+                && jobs.hasAny()
                 && !evicted) {
             evicted = true;
             host.dismiss(
