@@ -136,6 +136,10 @@ public final class StoredMessage {
         written = true;
     }
 
+    public boolean isWritten() {
+        return written;
+    }
+
     /** Whether the publisher's acknowledgement waits for that shard. */
     public boolean expects(int shard) {
         return (shards & 1L << shard) != 0;

@@ -8,6 +8,7 @@ import io.rotamq.core.store.StoredMessage;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The copies for one peer that are stored here only if the peer does not confirm them soon. Until
@@ -20,11 +21,25 @@ final class DeferredCopies {
     private final String recordKey;
     private final SequencedMap<ToNode, Deferral> copies = new LinkedHashMap<>();
 
+    private @Nullable StoredMessage predecessor;
+
     /** The identifier is taken at once, because recovery restores copies in its order. */
     private record Deferral(MessageStore store, long messageId, long since) {}
 
     DeferredCopies(String recordKey) {
         this.recordKey = recordKey;
+    }
+
+    /**
+     * A copy was stored with its publish, which may wait for other shards before it is written. A
+     * deferred copy does not wait, so it could survive a crash without that earlier one.
+     */
+    void closeUntilWritten(StoredMessage earlier) {
+        predecessor = earlier;
+    }
+
+    boolean isOpen() {
+        return predecessor == null || predecessor.isWritten();
     }
 
     void add(ToNode copy, MessageStore store, long now) {

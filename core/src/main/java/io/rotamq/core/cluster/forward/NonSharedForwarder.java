@@ -249,7 +249,7 @@ public final class NonSharedForwarder {
             PeerQueue queue, Message message, MessageStore messageStore, boolean fromClient) {
         // A copy that is stored here is safe, so its publisher need not wait for a slow disk.
         boolean awaited = !queue.peer.hasSlowDisk();
-        if (fromClient && message.qos() == 1 && queue.up && awaited) {
+        if (fromClient && message.qos() == 1 && queue.up && awaited && queue.deferred.isOpen()) {
             ToNode copy = addStored(queue, message, null);
             copy.withheld = Objects.requireNonNull(copy.remoteAck);
             copy.withheld.awaitCommit();
@@ -259,6 +259,9 @@ public final class NonSharedForwarder {
         // After a crash, this copy must not overtake earlier ones.
         queue.deferred.storeAll();
         MessageRef ref = MessageRef.backlog(messageStore.retain(message), queue.recordKey);
+        if (message.qos() == 1) {
+            queue.deferred.closeUntilWritten(ref.stored());
+        }
         ref.backlogRecord(false).put(messageStore.journal().record());
         ToNode copy = addStored(queue, message, ref);
         if (!awaited) {

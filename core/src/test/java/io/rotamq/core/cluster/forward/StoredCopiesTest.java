@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rotamq.core.ClusterClient;
 import io.rotamq.core.ClusterWorld;
 import io.rotamq.core.cluster.ClusterSettings;
+import io.rotamq.core.cluster.link.Frame;
 import io.rotamq.core.cluster.registry.RegistryAnnouncer;
 import io.rotamq.core.cluster.registry.RegistryKey;
 import io.rotamq.core.port.DropReason;
@@ -62,6 +63,37 @@ class StoredCopiesTest {
 
         assertThat(subscriber.news()).containsExactly("1", "2");
         assertThat(world.dropped()).isZero();
+    }
+
+    /** The first message waits for the shard of a local subscriber, while the link comes back. */
+    @Test
+    void aCrashKeepsNoMessageWithoutItsPredecessor() {
+        ClusterClient subscriber = subscriber("n1", "a");
+        ClusterWorld.Box box = world.box("n2");
+        ClusterClient local = box.client(0, "local");
+        ClusterClient publisher = client("n2", "p");
+        local.subscribe("t", 2);
+        world.settle();
+        world.links.cut("n1", "n2");
+        world.settle();
+
+        publisher.publish("t", 1, "1");
+        box.shard(1).run();
+        world.links.lose(Frame.NonShared.class::isInstance);
+        world.links.heal("n1", "n2");
+        while (world.links.step()) {
+            box.shard(1).run();
+        }
+        box.shard(1).run();
+        publisher.publish("t", 1, "2");
+        publisher.publish("t", 2, "3");
+        box.shard(1).run();
+        box.store.run();
+        world.restart("n2", kill("n2"));
+        world.links.lose(null);
+        world.pass(2_000);
+
+        assertThat(subscriber.news()).isIn(List.of(), List.of("1"), List.of("1", "2"));
     }
 
     @Test
