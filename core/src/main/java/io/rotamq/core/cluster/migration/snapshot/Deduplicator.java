@@ -49,7 +49,7 @@ public final class Deduplicator {
     /** Whether all that it received here is remembered. */
     private boolean complete = true;
 
-    /** The latest gap before this deduplicator began. */
+    /** The latest gap before this deduplicator began, or before its last snapshot. */
     private long earlierGap;
 
     /** Whether the session has since received a message that is not remembered. */
@@ -88,7 +88,10 @@ public final class Deduplicator {
         HighWaterMarks next = new HighWaterMarks();
         horizon.marks().forEach(next::extend);
         latest.forEach(next::extend);
-        return new SessionSnapshot.History(List.copyOf(seen), next.marks(), gap());
+        // If the move fails, its copy must differ from a later one by what is missed in between.
+        earlierGap = gap();
+        missed = false;
+        return new SessionSnapshot.History(List.copyOf(seen), next.marks(), earlierGap);
     }
 
     private long gap() {
@@ -102,8 +105,8 @@ public final class Deduplicator {
 
     /** Whether a message that arrived directly is to be delivered. */
     public boolean admitsDirect(Message message) {
-
         if (over) {
+            missed = true;
             return true;
         }
         long identity = message.identity();
