@@ -251,7 +251,8 @@ final class SessionFetcher {
             if (knows && chunk.willDue()) {
                 publishWill();
             }
-            if (knows) {
+            // A mere promise may precede the node's decision, so the will stays claimed.
+            if (knows && (chunk.willDue() || !chunk.items().isEmpty())) {
                 ownership.wills().previousDecided();
             }
             promised = true;

@@ -309,6 +309,32 @@ class WillOrderTest {
         assertThat(witness.news()).containsOnlyOnce("offline", "gone");
     }
 
+    /** Without the registry, n1 promises the session before it has decided on the will. */
+    @Test
+    void aWillStaysClaimedUntilThePreviousNodeHasDecided() {
+        start(1);
+        connect("n1", 3_600);
+        world.settle();
+        world.box("n1").registry.partition();
+        connect("n2", 3_600);
+        world.pass(1_000);
+        world.links.jam("n1", "n2");
+        world.box("n2").registry.partition();
+        world.box("n2").registry.expireLease();
+        world.box("n1").registry.heal();
+        world.pass(500);
+
+        ClusterClient device = connect("n1", 3_600);
+        world.pass(500);
+        assertThat(device.connack).as("before the will").isNull();
+        world.links.release("n1", "n2");
+        world.box("n2").registry.heal();
+        world.pass(40_000);
+        announce(connect("n1", 3_600));
+
+        assertOnline(0);
+    }
+
     /** The will's claim is retried every 500 ms, and the client is back before the next attempt. */
     @Test
     void aClientReconnectsAfterALateWillAtTheNodeThatHadLostItsSession() {
