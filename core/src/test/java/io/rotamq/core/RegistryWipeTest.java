@@ -37,6 +37,39 @@ class RegistryWipeTest {
                 .isEmpty();
     }
 
+    /** With some number of other writes, n3's record gets the revision that n2's had before. */
+    @Test
+    void aFetchFromBeforeTheWipeDoesNotRollBackALaterMove() {
+        for (int writes = 0; writes < 30; writes++) {
+            ClusterWorld world = start(1);
+            world.box("n1").client(0, "device");
+            world.pass(100);
+            write(world, 20);
+            world.links.jam("n2", "n1");
+            world.box("n2").client(0, "device");
+            world.pass(100);
+            // n2 misses the moment at which n1 has no registration, and so goes on fetching.
+            world.box("n2").registry.partition();
+            world.registries.wipe();
+            world.pass(100);
+            world.box("n2").registry.heal();
+            world.pass(500);
+            write(world, writes);
+            ClusterClient device = world.box("n3").client(0, "device");
+            world.pass(40_000);
+
+            assertThat(isServed(device)).as("after %d writes", writes).isTrue();
+            assertThat(device.connack.sessionPresent()).isTrue();
+        }
+    }
+
+    private static void write(ClusterWorld world, int times) {
+        for (int i = 0; i < times; i++) {
+            world.box("n3").registry.put("other", "value" + i);
+            world.settle();
+        }
+    }
+
     private static String restartAll(long seed) {
         Random random = new Random(seed * 7_919);
         ClusterWorld world = start(seed);

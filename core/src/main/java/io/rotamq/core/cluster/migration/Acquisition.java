@@ -21,12 +21,6 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
 
     private static final long POLL = 50;
 
-    /**
-     * No record has this epoch. A write that expects it changes nothing but, unlike a read, is
-     * ordered after the unanswered write.
-     */
-    private static final long NO_EPOCH = Long.MAX_VALUE;
-
     private final String clientId;
     private final SessionOwners owners;
     private final PeerView peers;
@@ -212,7 +206,7 @@ final class Acquisition implements SessionOwners.Read, SessionOwners.Changed {
             requester.failed(reason);
             return;
         }
-        Runnable probe = () -> owners.change(clientId, null, NO_EPOCH, this);
+        Runnable probe = () -> owners.change(clientId, null, SessionOwners.NO_EPOCH, this);
         if (doubt == null) {
             probe.run();
         } else {

@@ -31,6 +31,11 @@ final class Ownership implements Registration {
     private State state = State.IDLE;
     private OwnerRecord written;
     private long epoch;
+
+    /** Revisions begin again after a wipe, so an older epoch may be that of another's record. */
+    private int wipesBeforeEpoch;
+
+    private int wipesBeforeWrite;
     private @Nullable Runnable onSettled;
     private @Nullable ClaimListener claimListener;
     private @Nullable Will withdrawn;
@@ -81,6 +86,7 @@ final class Ownership implements Registration {
         this.wills = new WillClaims(clientId, written.claimed(), owners, loop, this::holdEnded);
         this.user = written.user();
         this.epoch = epoch;
+        this.wipesBeforeEpoch = owners.wipes();
         this.owners = owners;
         this.peers = peers;
         this.loop = loop;
@@ -285,10 +291,11 @@ final class Ownership implements Registration {
     private void write() {
         assert state == State.WRITING || state == State.IN_DOUBT : "no write while " + state;
         OwnerRecord record = steps.element().record();
+        wipesBeforeWrite = owners.wipes();
         owners.change(
                 clientId,
                 record == null ? null : record.withClaimed(wills.inFlight()),
-                epoch,
+                wipesBeforeWrite == wipesBeforeEpoch ? epoch : SessionOwners.NO_EPOCH,
                 new SessionOwners.Changed() {
                     @Override
                     public void changed(long revision) {
@@ -348,15 +355,26 @@ final class Ownership implements Registration {
         Step step = steps.element();
         OwnerRecord record = step.record();
         enter(record == null ? State.LOST : State.IDLE);
-        epoch = revision;
+        continueFrom(revision);
         written = record == null ? written.with(0, null) : record;
         // The step stays first meanwhile, so that a change which a will causes waits for next().
         wills.written(step.claim(), written.will() != null, overwritten);
         steps.remove();
     }
 
+    private void continueFrom(long revision) {
+        epoch = revision;
+        wipesBeforeEpoch = wipesBeforeWrite;
+    }
+
     private void conflicted(@Nullable OwnerRecord present, long revision) {
         long own = present == null ? 0 : present.lastWriteOf(written.serial(), revision);
+        if (own == epoch && own == revision && wipesBeforeWrite != wipesBeforeEpoch) {
+            // The registry was restored from a backup that has this record.
+            continueFrom(revision);
+            write();
+            return;
+        }
         if (own > epoch) {
             // This node's own write, whose answer was lost.
             done(own, own != revision);
@@ -377,7 +395,7 @@ final class Ownership implements Registration {
         if (present != null && presumedDead) {
             // The will is gone, but the session is not.
             enter(State.IDLE);
-            epoch = revision;
+            continueFrom(revision);
             wills.inherit(present.claimed());
         } else {
             enter(State.LOST);

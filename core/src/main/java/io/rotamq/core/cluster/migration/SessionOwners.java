@@ -25,6 +25,12 @@ import org.jspecify.annotations.Nullable;
  * threads.
  */
 final class SessionOwners implements OwnerListener {
+    /**
+     * No record has this epoch. A write that expects it changes nothing but, unlike a read, is
+     * ordered after earlier writes.
+     */
+    static final long NO_EPOCH = Long.MAX_VALUE;
+
     /** Spreads serials over the whole range of long. */
     private static final long MIX = 0x9E37_79B9_7F4A_7C15L;
 
