@@ -175,17 +175,19 @@ class Connection {
 
   /**
    * MQTT.js would write each PUBACK on its own. It handles the packets of one read in a chain of ticks, so a
-   * microtask runs after the last of them, and before their handlers.
+   * microtask runs after the last of them. An immediate from there follows the start of their jobs, so the results
+   * of instant ones leave in the same write.
    * @param {MqttClient["stream"]} stream
    */
   #batchAcknowledgements(stream) {
     if (this.#corked) return;
     this.#corked = true;
     stream.cork();
-    queueMicrotask(() => {
+    const flush = () => {
       this.#corked = false;
       stream.uncork();
-    });
+    };
+    queueMicrotask(() => setImmediate(flush));
   }
 
   /** @param {Error & { code?: unknown }} error */
