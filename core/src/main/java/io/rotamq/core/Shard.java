@@ -384,7 +384,9 @@ public final class Shard {
         Cluster cluster = node.cluster();
         return new DelayedPublisher(
                 pipeline,
-                () -> cluster == null || cluster.replicated().admissionObstacle() == null);
+                loop,
+                () -> cluster == null || cluster.replicated().admissionObstacle() == null,
+                clusterShard == null ? _ -> () -> false : clusterShard::isForwarding);
     }
 
     GroupOwner groupOwner() {

@@ -28,6 +28,8 @@ import io.rotamq.core.publish.index.TopicCache;
 import io.rotamq.core.session.Session;
 import io.rotamq.core.store.Journal;
 import io.rotamq.core.store.MessageRef;
+import io.rotamq.mqtt.Publish;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,6 +113,11 @@ public final class ClusterShard {
                         fromClient);
             }
         }
+    }
+
+    /** See {@link NonSharedForwarder#isForwarding}. */
+    public BooleanSupplier isForwarding(Publish latest) {
+        return nonSharedForwarder.isForwarding(latest);
     }
 
     /** The subset of the nodes whose copies are stored here until those nodes confirm them. */

@@ -2,24 +2,30 @@ package io.rotamq.core.publish;
 
 import io.rotamq.core.plaingroup.strategy.Message;
 import io.rotamq.core.plaingroup.strategy.Publisher;
+import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.publish.PublishResult.Accepted;
 import io.rotamq.core.publish.PublishResult.Refused;
 import io.rotamq.core.stream.delay.DelayedId;
 import io.rotamq.core.stream.delay.DelayedMessage;
 import io.rotamq.core.stream.delay.DelayedSink;
+import io.rotamq.mqtt.Publish;
 import java.util.LinkedHashMap;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Sends due messages through the publish pipeline as their publishers'. Used by one shard. */
 public final class DelayedPublisher implements DelayedSink {
     private static final int MAX_PUBLISHERS = 1_024;
     private static final int MAX_PARTLY_STORED = 16_384;
+    private static final long POLL_MILLIS = 100;
 
     private final PublishPipeline pipeline;
+    private final EventLoop loop;
     private final BooleanSupplier knowsAllRoutes;
+    private final Function<Publish, BooleanSupplier> isForwarding;
 
     /** They hold the strategies' cursors. Least recently used first. */
     private final SequencedMap<String, Publisher> publishers = new LinkedHashMap<>();
@@ -27,9 +33,18 @@ public final class DelayedPublisher implements DelayedSink {
     /** The messages that some of their streams have, and another has refused. Oldest first. */
     private final SequencedMap<DelayedId, StoredCopies> partlyStored = new LinkedHashMap<>();
 
-    public DelayedPublisher(PublishPipeline pipeline, BooleanSupplier knowsAllRoutes) {
+    /**
+     * @param isForwarding for the latest publish, whether other nodes have yet to confirm it
+     */
+    public DelayedPublisher(
+            PublishPipeline pipeline,
+            EventLoop loop,
+            BooleanSupplier knowsAllRoutes,
+            Function<Publish, BooleanSupplier> isForwarding) {
         this.pipeline = pipeline;
+        this.loop = loop;
         this.knowsAllRoutes = knowsAllRoutes;
+        this.isForwarding = isForwarding;
     }
 
     @Override
@@ -50,9 +65,24 @@ public final class DelayedPublisher implements DelayedSink {
                     }
                     settled.accept(outcome);
                 };
-        switch (pipeline.release(delayed.toPublish(), publisherOf(delayed), streamOnly, copies)) {
+        Publish publish = delayed.toPublish();
+        switch (pipeline.release(publish, publisherOf(delayed), streamOnly, copies)) {
             case Refused _ -> ended.accept(Outcome.FAILED);
-            case Accepted accepted -> accepted.whenSettled(() -> ended.accept(outcomeOf(accepted)));
+            case Accepted accepted -> {
+                BooleanSupplier forwarding = isForwarding.apply(publish);
+                accepted.whenSettled(() -> afterForwarding(forwarding, outcomeOf(accepted), ended));
+            }
+        }
+    }
+
+    /** The next leader must repeat a message that waits here, or later ones would overtake it. */
+    private void afterForwarding(
+            BooleanSupplier forwarding, Outcome outcome, Consumer<Outcome> ended) {
+        if (outcome == Outcome.COMMITTED && forwarding.getAsBoolean()) {
+            loop.schedule(
+                    loop.now() + POLL_MILLIS, () -> afterForwarding(forwarding, outcome, ended));
+        } else {
+            ended.accept(outcome);
         }
     }
 

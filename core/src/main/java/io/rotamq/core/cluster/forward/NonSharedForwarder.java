@@ -15,14 +15,17 @@ import io.rotamq.core.port.Counter;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.store.ForwardKey;
 import io.rotamq.core.store.MessageRef;
+import io.rotamq.mqtt.Publish;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -125,6 +128,28 @@ public final class NonSharedForwarder {
         }
     }
 
+    /**
+     * Tells whether stored copies of the latest publish are still on their way. A peer counts until
+     * it has been unreachable for the peer wait.
+     */
+    @SuppressWarnings("ReferenceEquality") // this publish, not an equal one
+    public BooleanSupplier isForwarding(Publish latest) {
+        Map<PeerQueue, ToNode> copies = new HashMap<>();
+        for (PeerQueue queue : queues.values()) {
+            if (!queue.stored.isEmpty() && queue.stored.getLast().message.publish() == latest) {
+                copies.put(queue, queue.stored.getLast());
+            }
+        }
+        return () ->
+                copies.keySet().stream()
+                        .anyMatch(
+                                each -> !isGivenUp(each) && each.stored.contains(copies.get(each)));
+    }
+
+    private boolean isGivenUp(PeerQueue queue) {
+        return !queue.up && shard.now() - queue.downSince >= settings.peerWait();
+    }
+
     public boolean hasStored(Peer peer) {
         PeerQueue queue = queues.get(peer);
         return queue != null && !queue.stored.isEmpty();
@@ -214,7 +239,7 @@ public final class NonSharedForwarder {
             return;
         }
         long now = shard.now();
-        boolean givenUp = !queue.up && now - queue.downSince >= settings.peerWait();
+        boolean givenUp = isGivenUp(queue);
         if (givenUp
                 || queue.bytes + message.size() > settings.peerBytes()
                 || queue.size() - queue.stored.size() >= RequestIds.MAXIMUM_IN_FLIGHT) {
