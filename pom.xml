@@ -74,52 +74,51 @@
     <epoll.classifier>linux-x86_64</epoll.classifier>
     <epoll.scope>runtime</epoll.scope>
 
-    <!-- The newest Netty whose native transport can be had with it. -->
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <corretto-crypto.version>2.5.0</corretto-crypto.version>
     <failsafe.version>3.3.2</failsafe.version>
-    <grpc.version>1.85.1</grpc.version>
-    <guava.version>33.7.2-jre</guava.version>
-    <httpclient.version>5.6.5</httpclient.version>
-    <jackson.version>3.3.0</jackson.version>
+    <grpc.version>1.86.0</grpc.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <httpclient.version>5.7</httpclient.version>
+    <jackson.version>3.3.1</jackson.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <jetty.version>12.1.15</jetty.version>
+    <jetty.version>12.1.16</jetty.version>
     <jctools.version>4.0.7</jctools.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <logback.version>1.6.8</logback.version>
-    <lz4.version>1.11.4</lz4.version>
-    <micrometer.version>1.18.0</micrometer.version>
+    <logback.version>1.6.10</logback.version>
+    <lz4.version>1.17.1</lz4.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <kafka.version>4.4.0</kafka.version>
     <mustache.version>0.9.14</mustache.version>
-    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
+    <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <rocksdb.version>10.10.1.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <snappy.version>1.1.10.9</snappy.version>
-    <sqlite-jdbc.version>3.54.1.0</sqlite-jdbc.version>
+    <snappy.version>1.1.10.13</snappy.version>
+    <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>
     <uplot.version>1.6.30</uplot.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
 
-    <hikari.version>5.1.0</hikari.version>
+    <hikari.version>7.1.0</hikari.version>
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <hivemq-client.version>1.3.7</hivemq-client.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <hivemq-client.version>1.4.2</hivemq-client.version>
     <junit.version>6.1.3</junit.version>
     <lincheck.version>3.7</lincheck.version>
     <moquette.version>0.17</moquette.version>
     <paho.version>1.2.5</paho.version>
-    <surefire.version>3.6.1</surefire.version>
+    <surefire.version>3.7.0</surefire.version>
 
-    <checkstyle.version>14.4.0</checkstyle.version>
-    <error-prone.version>2.52.0</error-prone.version>
-    <google-java-format.version>1.36.1</google-java-format.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <error-prone.null-options>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.rotamq</error-prone.null-options>
     <!--
       Off, for these reasons:
@@ -588,7 +587,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.3</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -605,12 +604,12 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.8.0</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -621,7 +620,7 @@
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
           <execution>
-            <id>jdk</id>
+            <id>versions</id>
             <goals>
               <goal>enforce</goal>
             </goals>
@@ -631,6 +630,10 @@
                   <version>[25,)</version>
                   <message>RotaMQ is built with JDK 25 or newer: set JAVA_HOME, or use ./check or ./rotamq.</message>
                 </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>RotaMQ is built with Maven 3.10 or newer, and this is Maven ${maven.version}.</message>
+                </requireMavenVersion>
               </rules>
             </configuration>
           </execution>
@@ -712,7 +715,8 @@
         </os>
       </activation>
       <properties>
-        <rocksdb.classifier>osx</rocksdb.classifier>
+        <!-- The jar for all platforms. -->
+        <rocksdb.classifier/>
         <epoll.scope>test</epoll.scope>
       </properties>
     </profile>

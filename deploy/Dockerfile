@@ -1,6 +1,6 @@
 # From the root of the source: docker build -f deploy/Dockerfile -t rotamq:local .
-# BUILD_IMAGE needs Maven and a JDK 25, and BASE_IMAGE is Debian 13 or later.
-ARG BUILD_IMAGE=docker.io/library/maven:3-eclipse-temurin-25
+# BUILD_IMAGE needs Maven 3.10 and a JDK 25, and BASE_IMAGE is Debian 13 or later.
+ARG BUILD_IMAGE=docker.io/library/maven:3.10-eclipse-temurin-25
 ARG BASE_IMAGE=docker.io/library/debian:trixie-slim
 
 # To skip this stage, add --build-context rotamq=DIR, an unpacked tarball of scripts/package.

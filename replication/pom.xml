@@ -15,7 +15,7 @@
   <description>The core's store and log, replicated with Apache Ratis</description>
 
   <properties>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
     <test.forks>2</test.forks>
   </properties>
 

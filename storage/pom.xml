@@ -15,7 +15,7 @@
   <description>What is durable, on RocksDB: the core's store and log</description>
 
   <properties>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <test.forks>2</test.forks>
   </properties>
 

@@ -15,9 +15,8 @@
   <description>The library for worker applications: ordered, once-only effects with any MQTT broker</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
     <javadoc.phase>verify</javadoc.phase>
-    <spring.version>7.1.0</spring.version>
+    <spring.version>7.1.1</spring.version>
   </properties>
 
   <!-- All optional: an application adds one client, one driver and, for metrics, Micrometer. -->
@@ -105,7 +104,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
-        <version>3.4.0</version>
+        <version>3.5.0</version>
         <executions>
           <execution>
             <id>sources</id>
@@ -152,8 +151,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>flatten-maven-plugin</artifactId>
-            <!-- The newest that runs on Maven 3.8. -->
-            <version>1.8.0</version>
+            <version>1.10.2</version>
             <executions>
               <execution>
                 <id>published-pom</id>

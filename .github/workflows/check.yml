@@ -21,10 +21,10 @@ jobs:
       image: debian:bookworm
       options: --privileged --init
     steps:
-      - name: Install Maven
+      - name: Install Git
         run: |
           apt-get -q update
-          apt-get -qy install --no-install-recommends ca-certificates git maven procps
+          apt-get -qy install --no-install-recommends ca-certificates git procps
 
       - uses: actions/checkout@v5
         with:
@@ -35,9 +35,13 @@ jobs:
           distribution: temurin
           java-version: "25"
 
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
+
       - uses: actions/setup-node@v5
         with:
-          node-version: "20"
+          node-version: "26"
 
       - uses: mamba-org/setup-micromamba@v2
         with:

@@ -36,6 +36,14 @@ jobs:
           distribution: temurin
           java-version: "25"
 
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
+
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "26"
+
       - name: Name the image
         run: echo "IMAGE=ghcr.io/${GITHUB_REPOSITORY,,}" >>"$GITHUB_ENV"
 

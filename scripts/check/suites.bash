@@ -47,7 +47,7 @@ suite bridges rest 2 "bridges to Mosquitto and other brokers" "${cluster[@]}" "$
 suite browser rest 2 "the dashboard in Chromium" "${cluster[@]}" chromium-headless-shell mqtt.js
 suite outputs rest 2 "PostgreSQL and Kafka" "${cluster[@]}" postgresql pgbouncer
 suite distribution rest 2 "the launcher, the tutorial and the Java example" \
-    "${cluster[@]}" mosquitto postgresql curl dpkg helm openjdk-17-jdk-headless
+    "${cluster[@]}" mosquitto postgresql curl dpkg helm
 suite architecture rest 1 "the rules for modules, packages, names and suites"
 suite cold-tier rest 1 "the cold tier on a real S3 server" seaweedfs
 # It counts deliveries, which a link that times out under load repeats.

@@ -217,4 +217,5 @@ class Connection {
   }
 }
 
-module.exports = { refusalOf, Connection };
+exports.refusalOf = refusalOf;
+exports.Connection = Connection;

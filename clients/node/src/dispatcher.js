@@ -170,4 +170,5 @@ class Dispatcher {
   }
 }
 
-module.exports = { STOP_GRACE, Dispatcher };
+exports.STOP_GRACE = STOP_GRACE;
+exports.Dispatcher = Dispatcher;

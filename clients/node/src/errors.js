@@ -1,11 +1,9 @@
 // What a handler may throw, what the worker throws, and how a connection ends.
-const { types } = require("node:util");
-
 const MAX_DELAY = 24 * 3_600_000;
 
 /** Also one of another realm, as Node.js's own errors are under Jest. @param {unknown} value @returns {value is Error} */
 function isError(value) {
-  return value instanceof Error || types.isNativeError(value);
+  return value instanceof Error || Error.isError(value);
 }
 
 class Retry extends Error {
@@ -42,4 +40,10 @@ class Refused extends Lost {}
 /** Another client has connected with this identifier. */
 class TakenOver extends Lost {}
 
-module.exports = { isError, Retry, Dead, WorkError, Lost, Refused, TakenOver };
+exports.isError = isError;
+exports.Retry = Retry;
+exports.Dead = Dead;
+exports.WorkError = WorkError;
+exports.Lost = Lost;
+exports.Refused = Refused;
+exports.TakenOver = TakenOver;

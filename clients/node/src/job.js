@@ -41,4 +41,5 @@ class Job {
   }
 }
 
-module.exports = { Job, bytesOf };
+exports.Job = Job;
+exports.bytesOf = bytesOf;

@@ -108,4 +108,6 @@ class Lease {
   }
 }
 
-module.exports = { HEARTBEAT_TOPIC, HeartbeatAnswer, Lease };
+exports.HEARTBEAT_TOPIC = HEARTBEAT_TOPIC;
+exports.HeartbeatAnswer = HeartbeatAnswer;
+exports.Lease = Lease;

@@ -89,4 +89,5 @@ function matches(filter, topic) {
   return fits && fixed.every((level, i) => level === "+" || level === levels[i]);
 }
 
-module.exports = { ENVELOPE_BYTES, Replies };
+exports.ENVELOPE_BYTES = ENVELOPE_BYTES;
+exports.Replies = Replies;

@@ -38,4 +38,4 @@ class Results {
   }
 }
 
-module.exports = { Results };
+exports.Results = Results;

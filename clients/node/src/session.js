@@ -155,4 +155,5 @@ class Session {
   }
 }
 
-module.exports = { TICK, Session };
+exports.TICK = TICK;
+exports.Session = Session;

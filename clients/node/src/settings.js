@@ -190,4 +190,4 @@ function saved(given) {
   }
 }
 
-module.exports = { Settings };
+exports.Settings = Settings;

@@ -192,4 +192,4 @@ class Settlements {
   }
 }
 
-module.exports = { Settlements };
+exports.Settlements = Settlements;

@@ -38,4 +38,4 @@ function onTermination(stop, log) {
   };
 }
 
-module.exports = { onTermination };
+exports.onTermination = onTermination;

@@ -20,4 +20,4 @@ function editDistance(from, to) {
   return row[to.length];
 }
 
-module.exports = { closest };
+exports.closest = closest;

@@ -56,4 +56,6 @@ function trace(error) {
     .join("");
 }
 
-module.exports = { printable, cause, trace };
+exports.printable = printable;
+exports.cause = cause;
+exports.trace = trace;

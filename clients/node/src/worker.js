@@ -157,4 +157,4 @@ class Worker {
   }
 }
 
-module.exports = { work };
+exports.work = work;

@@ -30,7 +30,7 @@ public final class MeterWorker {
                     .subscribe("$share/billing/meters/+")
                     .start(gate);
             Runtime.getRuntime().addShutdownHook(new Thread(worker::close));
-            System.out.println("Subscribed");
+            IO.println("Subscribed");
             worker.await();
         }
     }

@@ -164,7 +164,8 @@ export class DeadLetters {
         ],
         run: async (_values, outcome) => {
           const path = `${source.path}/${verb.toLowerCase()}`;
-          let [handled, batch] = [0, 0];
+          let handled = 0;
+          let batch;
           // Bounded by the confirmed count: a letter that fails again comes back.
           do {
             const body = ids ? { ids } : { all: true, error, limit: Math.min(count - handled, 1000) };

@@ -111,7 +111,7 @@ final class DeviceQueues<T> {
     private boolean fits(List<PendingRecord<T>> batch, DeviceQueue<T> queue) {
         return batch.isEmpty()
                 || (batch.size() < batchSize
-                        && !isIsolated(batch.get(0))
+                        && !isIsolated(batch.getFirst())
                         && !isIsolated(queue.records.element()));
     }
 

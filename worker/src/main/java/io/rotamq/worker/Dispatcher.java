@@ -209,7 +209,7 @@ final class Dispatcher<T extends Transaction> {
             records.forEach(this::retryIsolated);
             return;
         }
-        PendingRecord<T> record = records.get(0);
+        PendingRecord<T> record = records.getFirst();
         counters.of(WorkerCounter.HANDLER_FAILURES).increment();
         if (++record.handlerFailures < settings.attempts()) {
             LOG.log(

@@ -76,7 +76,7 @@ final class ExplicitJobs {
         if (connection == null || properties.isEmpty()) {
             return null;
         }
-        Map.Entry<String, String> last = properties.get(properties.size() - 1);
+        Map.Entry<String, String> last = properties.getLast();
         return last.getKey().equals(PROPERTY) && isSettleTopic(last.getValue())
                 ? last.getValue()
                 : null;

@@ -19,6 +19,10 @@ final class WorkerSteps {
                                     """)
                             .onlyIf(Installation::hasDurableGroups),
                     step(
+                            "worker-runtimes",
+                            "Use the Java worker library, or the package for Node.js",
+                            "Run the new library on Java 25, and the new package on Node.js 26"),
+                    step(
                             "http-redirects",
                             "Have a service that answers `rotamq work --http` with 303",
                             "Answer with 2xx. Every redirect now pauses the runner"),

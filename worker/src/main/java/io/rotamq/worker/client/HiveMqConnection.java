@@ -189,10 +189,10 @@ final class HiveMqConnection implements MqttConnection {
                         .userProperties(properties(userProperties))
                         .send();
         try {
-            return await(subAck).getReasonCodes().get(0).getCode();
+            return await(subAck).getReasonCodes().getFirst().getCode();
         } catch (IOException e) {
             if (e.getCause() instanceof Mqtt5SubAckException refusal) {
-                return refusal.getMqttMessage().getReasonCodes().get(0).getCode();
+                return refusal.getMqttMessage().getReasonCodes().getFirst().getCode();
             }
             throw e;
         }

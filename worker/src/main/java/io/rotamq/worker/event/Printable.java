@@ -35,7 +35,7 @@ public final class Printable {
         for (Throwable each : chain) {
             String part = cut(each, MAX_LENGTH / chain.size());
             // A wrapper often repeats its cause's text.
-            if (parts.isEmpty() || !parts.get(parts.size() - 1).contains(part)) {
+            if (parts.isEmpty() || !parts.getLast().contains(part)) {
                 parts.add(part);
             }
         }

@@ -78,7 +78,7 @@ final class Committer<T extends Transaction> {
             return new CommitResult(outcomes, finish(admission, lease));
         } catch (Exception e) {
             throw failure(
-                    batch.size() == 1 ? batch.get(0).event.id() : "a batch", e, lease, progress);
+                    batch.size() == 1 ? batch.getFirst().event.id() : "a batch", e, lease, progress);
         } finally {
             progress.applied();
         }
@@ -125,7 +125,7 @@ final class Committer<T extends Transaction> {
     /** The checkpoints to lock, sorted. */
     private List<DeviceKey> keys(List<Prepared<T>> batch) {
         if (batch.size() == 1 && !settings.usesPositions()) {
-            return List.of(SequenceAdmission.key(settings, batch.get(0).event));
+            return List.of(SequenceAdmission.key(settings, batch.getFirst().event));
         }
         Set<DeviceKey> keys = new TreeSet<>();
         for (Prepared<T> record : batch) {

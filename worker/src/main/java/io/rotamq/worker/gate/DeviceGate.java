@@ -194,7 +194,7 @@ final class DeviceGate<T extends Transaction> {
 
     private @Nullable Event parkedAt(long sequence) {
         List<Event> found = parked == 0 ? List.of() : lease.parked(key, sequence, sequence + 1);
-        return found.isEmpty() ? null : found.get(0);
+        return found.isEmpty() ? null : found.getFirst();
     }
 
     void bootstrapOrStop() {

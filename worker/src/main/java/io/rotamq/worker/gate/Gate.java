@@ -84,13 +84,13 @@ public final class Gate<T extends Transaction> {
     public Outcome offer(Event event) {
         CommitResult result = commit(List.of(prepare(event, false)));
         drain(result.released());
-        return result.outcomes().get(0);
+        return result.outcomes().getFirst();
     }
 
     private void drain(List<Event> released) {
         List<Event> remaining = released;
         while (!remaining.isEmpty()) {
-            remaining = commit(List.of(prepare(remaining.get(0), true))).released();
+            remaining = commit(List.of(prepare(remaining.getFirst(), true))).released();
         }
     }
 
@@ -170,7 +170,7 @@ public final class Gate<T extends Transaction> {
                     }
                 });
         if (!failures.isEmpty()) {
-            throw failures.get(0);
+            throw failures.getFirst();
         }
     }
 

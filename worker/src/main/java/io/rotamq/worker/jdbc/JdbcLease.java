@@ -79,7 +79,7 @@ final class JdbcLease implements Lease<JdbcTransaction> {
                         Schema::checkpoint,
                         key.device(),
                         key.generation());
-        return found.isEmpty() ? null : found.get(0);
+        return found.isEmpty() ? null : found.getFirst();
     }
 
     @Override
@@ -102,7 +102,7 @@ final class JdbcLease implements Lease<JdbcTransaction> {
                         row -> row.getLong(1),
                         key.device(),
                         key.generation())
-                .get(0);
+                .getFirst();
     }
 
     @Override

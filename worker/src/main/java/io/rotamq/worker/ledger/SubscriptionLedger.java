@@ -101,7 +101,7 @@ public final class SubscriptionLedger {
             return new Explanation(
                     withStale.entries(), copy, Set.of(anomaly(matching, packet, withStale)));
         }
-        int first = identifiers.get(0);
+        int first = identifiers.getFirst();
         List<LedgerEntry> entries =
                 packet.identifiers().isEmpty()
                         ? matching.stream()
