@@ -205,12 +205,11 @@ public final class ApiRequest {
                     Stream.of(allowed)
                             .filter(known -> Tokens.fold(known).equals(Tokens.fold(field.getKey())))
                             .findFirst()
-                            .orElseThrow(
-                                    () ->
-                                            ApiException.badRequest(
-                                                    Tokens.abbreviate(field.getKey())
-                                                            + ": unknown; allowed: "
-                                                            + String.join(", ", allowed)));
+                            .orElseThrow(() ->
+                                    ApiException.badRequest(
+                                            Tokens.abbreviate(field.getKey())
+                                                    + ": unknown; allowed: "
+                                                    + String.join(", ", allowed)));
             if (fields.put(key, field.getValue()) != null) {
                 throw ApiException.badRequest(key + ": is set twice");
             }

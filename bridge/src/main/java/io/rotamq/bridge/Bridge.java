@@ -125,12 +125,11 @@ final class Bridge {
     CompletableFuture<Void> stop() {
         boolean forget = removing && forwarder != null && forwarder.isFinished();
         return drain().thenCompose(_ -> detach())
-                .thenRun(
-                        () -> {
-                            if (lease != null) {
-                                lease.release(forget);
-                            }
-                        });
+                .thenRun(() -> {
+                    if (lease != null) {
+                        lease.release(forget);
+                    }
+                });
     }
 
     void tick() {

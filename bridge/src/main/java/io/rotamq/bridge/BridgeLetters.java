@@ -108,12 +108,11 @@ final class BridgeLetters {
                 .map(Redriven::decided)
                 .filter(Objects::nonNull)
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                ApiException.conflict(
-                                        "no bridge named "
-                                                + name
-                                                + " is connected; the dead letters are kept"));
+                .orElseThrow(() ->
+                        ApiException.conflict(
+                                "no bridge named "
+                                        + name
+                                        + " is connected; the dead letters are kept"));
     }
 
     private Redriven redriveHere(Redrive request) throws ApiException, StreamException {

@@ -109,10 +109,8 @@ public final class BridgeRoutes implements ApiModule {
         return listing().items().stream()
                 .filter(each -> each.path("name").asString("").equals(name))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                ApiException.notFound(
-                                        "there is no bridge named %.100s".formatted(name)));
+                .orElseThrow(() ->
+                        ApiException.notFound("there is no bridge named %.100s".formatted(name)));
     }
 
     private NodeBridges listHere(boolean withStatus) throws ApiException {

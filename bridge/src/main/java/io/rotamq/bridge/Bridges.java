@@ -103,12 +103,11 @@ public final class Bridges {
     private void awaitEach(Function<Bridge, CompletableFuture<Void>> step) {
         if (context != null) {
             await(
-                    onThread(
-                            _ ->
-                                    CompletableFuture.allOf(
-                                            bridges.values().stream()
-                                                    .map(step)
-                                                    .toArray(CompletableFuture<?>[]::new))));
+                    onThread(_ ->
+                            CompletableFuture.allOf(
+                                    bridges.values().stream()
+                                            .map(step)
+                                            .toArray(CompletableFuture<?>[]::new))));
         }
     }
 
@@ -176,18 +175,15 @@ public final class Bridges {
     /** Empty for a session that has gone meanwhile. */
     private CompletableFuture<Optional<BridgeStatus>> status(String name, String node) {
         return local.queue(name)
-                .thenCompose(
-                        queue ->
-                                with(
-                                        name,
-                                        bridge ->
-                                                CompletableFuture.completedFuture(
-                                                        Optional.of(bridge.status(node, queue))),
-                                        () ->
-                                                Optional.of(
-                                                                RemovedBridges.status(
-                                                                        name, node, queue))
-                                                        .filter(_ -> queue.exists())));
+                .thenCompose(queue ->
+                        with(
+                                name,
+                                bridge ->
+                                        CompletableFuture.completedFuture(
+                                                Optional.of(bridge.status(node, queue))),
+                                () ->
+                                        Optional.of(RemovedBridges.status(name, node, queue))
+                                                .filter(_ -> queue.exists())));
     }
 
     private <T> CompletableFuture<T> onThread(
@@ -215,13 +211,12 @@ public final class Bridges {
     }
 
     private void tick() {
-        bridges.forEach(
-                (name, bridge) -> {
-                    try {
-                        bridge.tick();
-                    } catch (RuntimeException e) { // it would cancel the timer of all bridges
-                        LOG.error("Bridge {} has failed", name, e);
-                    }
-                });
+        bridges.forEach((name, bridge) -> {
+            try {
+                bridge.tick();
+            } catch (RuntimeException e) { // it would cancel the timer of all bridges
+                LOG.error("Bridge {} has failed", name, e);
+            }
+        });
     }
 }

@@ -184,14 +184,13 @@ final class Direction implements Relay.Outcomes {
     }
 
     void drop(DropReason reason, Object detail, boolean loss) {
-        session.onShard(
-                shard -> {
-                    if (loss) {
-                        shard.meter().drop(reason, 1, subject, detail);
-                    } else {
-                        shard.meter().dropWithoutLoss(reason, 1, subject, detail);
-                    }
-                });
+        session.onShard(shard -> {
+            if (loss) {
+                shard.meter().drop(reason, 1, subject, detail);
+            } else {
+                shard.meter().dropWithoutLoss(reason, 1, subject, detail);
+            }
+        });
     }
 
     @Override
@@ -254,15 +253,12 @@ final class Direction implements Relay.Outcomes {
 
     private void keep(DeadLetter letter, Runnable done) {
         if (!closed) {
-            session.onShard(
-                    shard ->
-                            sink(shard)
-                                    .publish(
-                                            letter,
-                                            null,
-                                            outcome ->
-                                                    context.execute(
-                                                            () -> kept(letter, outcome, done))));
+            session.onShard(shard ->
+                    sink(shard)
+                            .publish(
+                                    letter,
+                                    null,
+                                    outcome -> context.execute(() -> kept(letter, outcome, done))));
         }
     }
 

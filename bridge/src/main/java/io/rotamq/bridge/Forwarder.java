@@ -97,11 +97,10 @@ final class Forwarder implements RemoteLink.Owner {
         return CompletableFuture.allOf(
                 saved,
                 session.subscribe(next.outbound(), replay)
-                        .whenComplete(
-                                (_, _) -> {
-                                    subscribing--;
-                                    link.tick();
-                                }));
+                        .whenComplete((_, _) -> {
+                            subscribing--;
+                            link.tick();
+                        }));
     }
 
     @Override

@@ -75,13 +75,8 @@ final class RemovedBridges {
                 names.removeAll(bridges.configured());
                 if (!names.isEmpty()) {
                     Optional<Set<String>> elsewhere = others.get();
-                    names.forEach(
-                            name ->
-                                    clear(
-                                            name,
-                                            elsewhere
-                                                    .map(all -> !all.contains(name))
-                                                    .orElse(false)));
+                    names.forEach(name ->
+                            clear(name, elsewhere.map(all -> !all.contains(name)).orElse(false)));
                 }
             }
         } catch (InterruptedException stopped) {
@@ -95,21 +90,19 @@ final class RemovedBridges {
                                 name,
                                 bridge -> clear(name, bridge, everywhere).thenApply(_ -> false),
                                 () -> everywhere && !bridges.configured().contains(name))
-                        .thenCompose(
-                                onlySession ->
-                                        onlySession
-                                                ? local.retire(name)
-                                                : CompletableFuture.completedFuture(false))
-                        .thenAccept(
-                                wasQueueing -> {
-                                    if (wasQueueing) {
-                                        LOG.warn(
-                                                "Bridge {} is no longer configured and queues"
-                                                    + " nothing more. The remote broker may still"
-                                                    + " have its session",
-                                                name);
-                                    }
-                                });
+                        .thenCompose(onlySession ->
+                                onlySession
+                                        ? local.retire(name)
+                                        : CompletableFuture.completedFuture(false))
+                        .thenAccept(wasQueueing -> {
+                            if (wasQueueing) {
+                                LOG.warn(
+                                        "Bridge {} is no longer configured and queues"
+                                                + " nothing more. The remote broker may still"
+                                                + " have its session",
+                                        name);
+                            }
+                        });
     }
 
     /** On the bridges' thread. */

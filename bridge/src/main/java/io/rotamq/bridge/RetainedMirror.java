@@ -200,12 +200,11 @@ final class RetainedMirror {
         unconfirmed.addAll(confirming);
         unconfirmed.forEach(this::doubt);
         unconfirmed.forEach(this::noteChange);
-        sent.forEach(
-                (topic, last) -> {
-                    if (last.qos0 && last.unfinished > 0) {
-                        noteChange(topic);
-                    }
-                });
+        sent.forEach((topic, last) -> {
+            if (last.qos0 && last.unfinished > 0) {
+                noteChange(topic);
+            }
+        });
         unconfirmed = new HashSet<>();
         confirming = Set.of();
     }

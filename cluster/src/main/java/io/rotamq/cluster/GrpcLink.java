@@ -98,14 +98,13 @@ public final class GrpcLink implements Link, AutoCloseable {
         peers.put(node, peer);
         transport
                 .loop(node)
-                .execute(
-                        () -> {
-                            if (before != null) {
-                                before.close("a newer process replaces it");
-                            }
-                            peer.start();
-                            acceptWaiting(peer);
-                        });
+                .execute(() -> {
+                    if (before != null) {
+                        before.close("a newer process replaces it");
+                    }
+                    peer.start();
+                    acceptWaiting(peer);
+                });
     }
 
     private Hello hello(String to, long toIncarnation) {
@@ -202,9 +201,8 @@ public final class GrpcLink implements Link, AutoCloseable {
         CompletableFuture.allOf(flushed)
                 .completeOnTimeout(null, FLUSH_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
-        peers.forEach(
-                (node, peer) ->
-                        transport.loop(node).execute(() -> peer.close("this node is closing")));
+        peers.forEach((node, peer) ->
+                transport.loop(node).execute(() -> peer.close("this node is closing")));
         server.shutdownNow();
         transport.stop();
     }

@@ -286,16 +286,15 @@ final class PeerConnection {
 
     /** Sends the queued frames, then ends the outgoing stream; any thread. */
     CompletableFuture<Void> finish() {
-        loop.execute(
-                () -> {
-                    finishing = true;
-                    OutgoingStream stream = outgoing;
-                    if (stream == null || stream != open) {
-                        finished.complete(null);
-                    } else {
-                        stream.finish();
-                    }
-                });
+        loop.execute(() -> {
+            finishing = true;
+            OutgoingStream stream = outgoing;
+            if (stream == null || stream != open) {
+                finished.complete(null);
+            } else {
+                stream.finish();
+            }
+        });
         return finished;
     }
 

@@ -116,16 +116,15 @@ class CertificateFilesIT {
             until(() -> atA.news().contains("b up 1"));
         }
         EtcdSettings.Tls wrong = new EtcdSettings.Tls(certificate, certificate, key, "hunter2");
-        assertThatThrownBy(
-                        () ->
-                                new EtcdRegistry(
-                                        new EtcdSettings(
-                                                List.of("127.0.0.1:1"),
-                                                wrong,
-                                                null,
-                                                Node.PREFIX,
-                                                30,
-                                                Duration.ofSeconds(10))))
+        assertThatThrownBy(() ->
+                        new EtcdRegistry(
+                                new EtcdSettings(
+                                        List.of("127.0.0.1:1"),
+                                        wrong,
+                                        null,
+                                        Node.PREFIX,
+                                        30,
+                                        Duration.ofSeconds(10))))
                 .hasMessageContaining("cannot be decrypted with this password");
         assertThat(tls + " " + wrong).doesNotContain("secret", "hunter2");
     }

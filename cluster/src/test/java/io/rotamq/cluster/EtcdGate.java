@@ -69,11 +69,10 @@ final class EtcdGate implements AutoCloseable {
         boolean refuses(TxnRequest request) {
             return Stream.concat(
                             request.getSuccessList().stream(), request.getFailureList().stream())
-                    .anyMatch(
-                            operation ->
-                                    operation.hasRequestPut()
-                                            || (this == COUNTING_NESTED_PUTS
-                                                    && refuses(operation.getRequestTxn())));
+                    .anyMatch(operation ->
+                            operation.hasRequestPut()
+                                    || (this == COUNTING_NESTED_PUTS
+                                            && refuses(operation.getRequestTxn())));
         }
     }
 

@@ -86,11 +86,10 @@ class EtcdSessionIT {
                 conditional.add(node.write(new Write("new" + i, "1", Registry.ABSENT, false)));
                 removals.add(node.write(new Write("old" + i, null, revisions.get(i), false)));
             }
-            until(
-                    () ->
-                            Stream.of(plain, conditional, removals)
-                                    .flatMap(List::stream)
-                                    .allMatch(Outcome::isTold));
+            until(() ->
+                    Stream.of(plain, conditional, removals)
+                            .flatMap(List::stream)
+                            .allMatch(Outcome::isTold));
 
             assertThat(removals).allMatch(Outcome::isWritten);
             assertThat(conditional)
@@ -165,10 +164,9 @@ class EtcdSessionIT {
             Awaitility.await()
                     .during(Duration.ofSeconds(10))
                     .atMost(Duration.ofSeconds(15))
-                    .untilAsserted(
-                            () ->
-                                    assertThat(List.of(first, second, third))
-                                            .allMatch(node -> node.replica.leasesLost() == 0));
+                    .untilAsserted(() ->
+                            assertThat(List.of(first, second, third))
+                                    .allMatch(node -> node.replica.leasesLost() == 0));
             assertThat(List.of(first, second, third)).allMatch(Node::isServing);
         } finally {
             members.forEach(EtcdProcess::close);

@@ -283,12 +283,11 @@ class GrpcLinkIT {
 
     @Test
     void goesOnAfterItsListenerFailed() {
-        atB.answer(
-                frame -> {
-                    if (Frames.text(frame).equals("bad")) {
-                        throw new IllegalStateException("a fault of the listener");
-                    }
-                });
+        atB.answer(frame -> {
+            if (Frames.text(frame).equals("bad")) {
+                throw new IllegalStateException("a fault of the listener");
+            }
+        });
         meet();
         send("bad");
         send("good");

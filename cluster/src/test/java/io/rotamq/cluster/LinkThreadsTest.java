@@ -34,14 +34,13 @@ class LinkThreadsTest {
 
         transport
                 .loop("n1")
-                .execute(
-                        () -> {
-                            for (String frame : List.of("first", "second")) {
-                                events.add(frame);
-                                EndOfTurn.deferOnLink(wake);
-                            }
-                            EndOfTurn.deferOnLink(last);
-                        });
+                .execute(() -> {
+                    for (String frame : List.of("first", "second")) {
+                        events.add(frame);
+                        EndOfTurn.deferOnLink(wake);
+                    }
+                    EndOfTurn.deferOnLink(last);
+                });
 
         await().until(() -> events.contains("end"));
         assertThat(events).containsExactly("first", "second", "wake", "end");

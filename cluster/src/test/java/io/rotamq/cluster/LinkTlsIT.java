@@ -85,10 +85,9 @@ class LinkTlsIT {
     }
 
     private void assertNeitherIsUp() {
-        await().until(
-                        () ->
-                                nodes.status("a", "b").events().failures() >= 2
-                                        && nodes.status("b", "a").events().failures() >= 2);
+        await().until(() ->
+                nodes.status("a", "b").events().failures() >= 2
+                        && nodes.status("b", "a").events().failures() >= 2);
         assertThat(atA.news()).isEmpty();
         assertThat(atB.news()).isEmpty();
         assertThat(nodes.status("a", "b").receiving()).isFalse();

@@ -139,10 +139,8 @@ class CaveatsTest {
                         warnings(
                                 "tls.ciphers: [ECDHE-RSA-AES128-GCM-SHA256,"
                                         + " TLS_PSK_WITH_AES_128_CCM_8]"))
-                .anyMatch(
-                        each ->
-                                each.endsWith(
-                                        "TLS_PSK_WITH_AES_128_CCM_8 is not available; remove it"))
+                .anyMatch(each ->
+                        each.endsWith("TLS_PSK_WITH_AES_128_CCM_8 is not available; remove it"))
                 .anyMatch(each -> each.endsWith("write tls.versions: TLSv1.2"));
         assertThatThrownBy(() -> warnings("tls.ciphers: 'HIGH:!aNULL'"))
                 .hasMessageContaining("not the name of one cipher suite");
@@ -155,14 +153,13 @@ class CaveatsTest {
         Stream<String> named =
                 Settings.ALL.stream()
                         .flatMap(setting -> setting.caveats().stream())
-                        .flatMap(
-                                caveat ->
-                                        switch (caveat) {
-                                            case Caveat.Needs(List<String> anyOf) -> anyOf.stream();
-                                            case Caveat.IgnoredWith(String line) -> Stream.of(line);
-                                            case Caveat.CappedBy(String key) -> Stream.of(key);
-                                            default -> Stream.empty();
-                                        })
+                        .flatMap(caveat ->
+                                switch (caveat) {
+                                    case Caveat.Needs(List<String> anyOf) -> anyOf.stream();
+                                    case Caveat.IgnoredWith(String line) -> Stream.of(line);
+                                    case Caveat.CappedBy(String key) -> Stream.of(key);
+                                    default -> Stream.empty();
+                                })
                         .map(line -> line.split(":", 2)[0])
                         .filter(key -> key.contains("."));
         assertThat(named).isNotEmpty().allMatch(key -> Settings.SCHEMA.find(key) != null);

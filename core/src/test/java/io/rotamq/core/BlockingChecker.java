@@ -60,10 +60,9 @@ final class BlockingChecker {
     private boolean isOfLaterConnection(Group group, ExpectedDelivery obligation) {
         Published message = obligation.message;
         return simulation.keys.open(group).stream()
-                .anyMatch(
-                        o ->
-                                o.message.publisher.equals(message.publisher)
-                                        && o.message.link != message.link);
+                .anyMatch(o ->
+                        o.message.publisher.equals(message.publisher)
+                                && o.message.link != message.link);
     }
 
     /** Whether an earlier message of its key is under way to somebody, or waits for him. */
@@ -71,11 +70,10 @@ final class BlockingChecker {
         String key = regime.key(obligation.message);
         int accepted = obligation.message.accepted;
         return simulation.keys.open(group).stream()
-                .anyMatch(
-                        o ->
-                                o != obligation
-                                        && (o.sent || o.message.accepted < accepted)
-                                        && regime.key(o.message).equals(key));
+                .anyMatch(o ->
+                        o != obligation
+                                && (o.sent || o.message.accepted < accepted)
+                                && regime.key(o.message).equals(key));
     }
 
     /** The client works again, and all is done. */

@@ -196,45 +196,40 @@ class ClusterChurnTest {
             assertThat(twice)
                     .as(run + ": copies")
                     .isLessThanOrEqualTo(world.total(Counter.CLUSTER_UNCERTAIN) + redelivered);
-            plain.forEach(
-                    (node, client) ->
-                            assertThat(client.received)
-                                    .as(run + ": plain at " + node)
-                                    .hasSize(published)
-                                    .doesNotHaveDuplicates());
-            publishers.forEach(
-                    (node, client) ->
-                            assertThat(client.answers)
-                                    .as(run + ": acknowledgements at " + node)
-                                    .noneMatch(answer -> answer.startsWith("NO")));
+            plain.forEach((node, client) ->
+                    assertThat(client.received)
+                            .as(run + ": plain at " + node)
+                            .hasSize(published)
+                            .doesNotHaveDuplicates());
+            publishers.forEach((node, client) ->
+                    assertThat(client.answers)
+                            .as(run + ": acknowledgements at " + node)
+                            .noneMatch(answer -> answer.startsWith("NO")));
             long acknowledged =
                     publishers.values().stream().mapToLong(client -> client.answers.size()).sum();
             assertThat(acknowledged).as(run).isEqualTo(published);
             world.boxes().forEach(box -> assertThat(box.open()).as(run + box.name).isZero());
             world.boxes().forEach(this::noWorkerLooksBusy);
             world.boxes()
-                    .forEach(
-                            box ->
-                                    box.node.forEachGroup(
-                                            group ->
-                                                    assertThat(group.pending())
-                                                            .as(run + " waits at " + box.name)
-                                                            .isZero()));
+                    .forEach(box ->
+                            box.node.forEachGroup(group ->
+                                    assertThat(group.pending())
+                                            .as(run + " waits at " + box.name)
+                                            .isZero()));
         }
 
         /** Whoever is idle must not be passed over for long, whatever a node believed of it. */
         private void noWorkerLooksBusy(ClusterWorld.Box box) {
-            box.node.forEachGroup(
-                    group -> {
-                        for (WorkerSnapshot worker : group.snapshot().workers()) {
-                            String who = "seed " + seed + ": " + worker + " at " + box.name;
-                            ConnectionSnapshot connection =
-                                    Objects.requireNonNull(worker.connection(), who);
-                            assertThat(2 * connection.used())
-                                    .as(who)
-                                    .isLessThanOrEqualTo(connection.window());
-                        }
-                    });
+            box.node.forEachGroup(group -> {
+                for (WorkerSnapshot worker : group.snapshot().workers()) {
+                    String who = "seed " + seed + ": " + worker + " at " + box.name;
+                    ConnectionSnapshot connection =
+                            Objects.requireNonNull(worker.connection(), who);
+                    assertThat(2 * connection.used())
+                            .as(who)
+                            .isLessThanOrEqualTo(connection.window());
+                }
+            });
         }
     }
 }

@@ -177,16 +177,15 @@ public final class ClusterLinks {
         }
 
         private void open() {
-            wanted.forEach(
-                    (to, process) -> {
-                        End other = ends.get(to);
-                        boolean there = other != null && other.incarnation == process;
-                        if (there && !cut.contains(node + ">" + to) && up.add(to)) {
-                            long stream = ++streamsMade;
-                            current.put(to, stream);
-                            stream(node + " hears", to).add(() -> tellUp(to, process, stream));
-                        }
-                    });
+            wanted.forEach((to, process) -> {
+                End other = ends.get(to);
+                boolean there = other != null && other.incarnation == process;
+                if (there && !cut.contains(node + ">" + to) && up.add(to)) {
+                    long stream = ++streamsMade;
+                    current.put(to, stream);
+                    stream(node + " hears", to).add(() -> tellUp(to, process, stream));
+                }
+            });
         }
 
         private void tellUp(String to, long process, long stream) {

@@ -59,11 +59,10 @@ final class Exchange {
                     && failed.link == link
                     && group.settings().retry().delayAfter(++failed.obligation.interruptions) > 0) {
                 session.exchanges.values().stream()
-                        .filter(
-                                other ->
-                                        other == failed
-                                                || (other.obligation.group == group
-                                                        && group.ordersAcrossWorkers()))
+                        .filter(other ->
+                                other == failed
+                                        || (other.obligation.group == group
+                                                && group.ordersAcrossWorkers()))
                         .forEach(other -> other.mayBeWithdrawn = true);
             }
         }

@@ -190,10 +190,8 @@ final class KeyOrder {
         Predicate<Publish> same =
                 publish -> Published.numberOf(publish) == obligation.message.number;
         return simulation.sessions.stream()
-                .anyMatch(
-                        s ->
-                                !s.core.isOnline()
-                                        && SessionInsight.hasQos2InFlight(s.core, group, same));
+                .anyMatch(s ->
+                        !s.core.isOnline() && SessionInsight.hasQos2InFlight(s.core, group, same));
     }
 
     /** Whether somebody is there who may be given the key. */

@@ -105,16 +105,15 @@ final class KeyQueueCluster {
 
     private void look() {
         Map<String, String> held = new HashMap<>();
-        workers.forEach(
-                (id, worker) -> {
-                    worker.news().forEach(this::arrives);
-                    for (String payload : worker.unacknowledged()) {
-                        String before = held.put(key(payload), payload + " at " + id);
-                        if (ordered) {
-                            assertThat(before).as(payload + " at " + id + " beside").isNull();
-                        }
-                    }
-                });
+        workers.forEach((id, worker) -> {
+            worker.news().forEach(this::arrives);
+            for (String payload : worker.unacknowledged()) {
+                String before = held.put(key(payload), payload + " at " + id);
+                if (ordered) {
+                    assertThat(before).as(payload + " at " + id + " beside").isNull();
+                }
+            }
+        });
     }
 
     private void arrives(String payload) {
@@ -142,13 +141,12 @@ final class KeyQueueCluster {
     void stop(String node, Supplier<String> others) {
         ClusterWorld.Box box = world.box(node);
         List<String> away = new ArrayList<>();
-        places.forEach(
-                (id, place) -> {
-                    if (place.equals(node)) {
-                        away.add(id);
-                        Objects.requireNonNull(workers.remove(id)).drop();
-                    }
-                });
+        places.forEach((id, place) -> {
+            if (place.equals(node)) {
+                away.add(id);
+                Objects.requireNonNull(workers.remove(id)).drop();
+            }
+        });
         boolean done = false;
         for (int i = 0; i < 200 && !done; i++) {
             pass(50);
@@ -199,9 +197,8 @@ final class KeyQueueCluster {
     }
 
     void allArrived() {
-        published.forEach(
-                (key, count) ->
-                        assertThat(received.get(key)).as(key).isNotNull().hasSize(count + 1));
+        published.forEach((key, count) ->
+                assertThat(received.get(key)).as(key).isNotNull().hasSize(count + 1));
         assertThat(world.dropped()).isZero();
     }
 
@@ -215,12 +212,11 @@ final class KeyQueueCluster {
     String keeper() {
         List<String> keepers = new ArrayList<>();
         for (ClusterWorld.Box box : world.boxes()) {
-            box.node.forEachGroup(
-                    group -> {
-                        if (group.keyOwnerNode() == null) {
-                            keepers.add(box.name);
-                        }
-                    });
+            box.node.forEachGroup(group -> {
+                if (group.keyOwnerNode() == null) {
+                    keepers.add(box.name);
+                }
+            });
         }
         assertThat(keepers).hasSize(1);
         return keepers.getFirst();

@@ -294,12 +294,11 @@ final class ModelClient {
         // Before they are sent again.
         from.deferred.addAll(remembered);
         remembered.clear();
-        outgoing.forEach(
-                (packetId, out) ->
-                        from.toServer.add(
-                                out.released
-                                        ? new Pubrel(packetId, ReasonCode.SUCCESS, Details.NONE)
-                                        : out.message.packet(packetId, true)));
+        outgoing.forEach((packetId, out) ->
+                from.toServer.add(
+                        out.released
+                                ? new Pubrel(packetId, ReasonCode.SUCCESS, Details.NONE)
+                                : out.message.packet(packetId, true)));
     }
 
     private void received(Link from, Pubrec pubrec) {

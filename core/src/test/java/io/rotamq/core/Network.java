@@ -35,10 +35,8 @@ final class Network {
     /** The core hears of what became of a connection. */
     boolean notice() {
         Link link =
-                simulation.pick(
-                        l ->
-                                simulation.isIdle(l.movingTo < 0 ? l.shard : l.movingTo)
-                                        && hasNews(l));
+                simulation.pick(l ->
+                        simulation.isIdle(l.movingTo < 0 ? l.shard : l.movingTo) && hasNews(l));
         if (link == null) {
             return false;
         }
@@ -97,12 +95,11 @@ final class Network {
     /** A packet arrives at the broker. */
     boolean deliver() {
         Link link =
-                simulation.pick(
-                        l ->
-                                l.isAtCore()
-                                        && simulation.isIdle(l.shard)
-                                        && !l.toServer.isEmpty()
-                                        && (l.reading || l.closed));
+                simulation.pick(l ->
+                        l.isAtCore()
+                                && simulation.isIdle(l.shard)
+                                && !l.toServer.isEmpty()
+                                && (l.reading || l.closed));
         if (link == null) {
             return false;
         }
@@ -295,12 +292,9 @@ final class Network {
         int[] workers = new int[1];
         simulation
                 .node()
-                .forEachGroup(
-                        group ->
-                                workers[0] +=
-                                        DeliveryLedger.isOf(group, filter)
-                                                ? group.roster().size()
-                                                : 0);
+                .forEachGroup(group ->
+                        workers[0] +=
+                                DeliveryLedger.isOf(group, filter) ? group.roster().size() : 0);
         return workers[0];
     }
 

@@ -44,18 +44,16 @@ public final class NodeInternals {
         for (int i = 0; i < node.shards(); i++) {
             Shard shard = node.shard(i);
             shard.meter()
-                    .awaitCommitsWith(
-                            count -> {
-                                PendingCount waiting =
-                                        new PendingCount(count, position.getAsLong());
-                                pending.add(waiting);
-                                Runnable committed =
-                                        () -> {
-                                            pending.remove(waiting);
-                                            count.run();
-                                        };
-                                shard.storage().afterCommit(Journal.Action.eitherWay(committed));
-                            });
+                    .awaitCommitsWith(count -> {
+                        PendingCount waiting = new PendingCount(count, position.getAsLong());
+                        pending.add(waiting);
+                        Runnable committed =
+                                () -> {
+                                    pending.remove(waiting);
+                                    count.run();
+                                };
+                        shard.storage().afterCommit(Journal.Action.eitherWay(committed));
+                    });
         }
         return pending;
     }

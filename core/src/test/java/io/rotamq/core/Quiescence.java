@@ -110,25 +110,21 @@ final class Quiescence {
 
     /** At any moment: no key queue of a key is longer than it may be. */
     void checkBounds() {
-        node().forEachGroup(
-                        group -> {
-                            PolicyModel regime = simulation.regimes.of(group);
-                            BacklogLimits limits = regime.settings.backlog();
-                            GroupSnapshot.Waiting waiting = group.snapshot().waiting();
-                            boolean bounded =
-                                    regime.changes == 0 && limits.overflow() != Overflow.REJECT_NEW;
-                            // One more than the bound for the moment of adding, one that came back.
-                            simulation.check(
-                                    !bounded
-                                            || !regime.isKeyShared()
-                                            || waiting.longestLine()
-                                                    <= limits.maximumKeyQueueMessages()
-                                                            + excess(limits)
-                                                            + 2,
-                                    "%s in a lane of %s",
-                                    waiting.longestLine(),
-                                    group);
-                        });
+        node().forEachGroup(group -> {
+            PolicyModel regime = simulation.regimes.of(group);
+            BacklogLimits limits = regime.settings.backlog();
+            GroupSnapshot.Waiting waiting = group.snapshot().waiting();
+            boolean bounded = regime.changes == 0 && limits.overflow() != Overflow.REJECT_NEW;
+            // One more than the bound for the moment of adding, one that came back.
+            simulation.check(
+                    !bounded
+                            || !regime.isKeyShared()
+                            || waiting.longestLine()
+                                    <= limits.maximumKeyQueueMessages() + excess(limits) + 2,
+                    "%s in a lane of %s",
+                    waiting.longestLine(),
+                    group);
+        });
     }
 
     void checkSettled() {
@@ -230,12 +226,11 @@ final class Quiescence {
                 simulation.sessions.stream()
                         .anyMatch(s -> s.core.inflight() > 0 || s.core.queued() > 0);
         if (!under) {
-            node().forEachGroup(
-                            group ->
-                                    simulation.check(
-                                            group.snapshot().waiting().keysInFlight() == 0,
-                                            "keys are held in %s",
-                                            group));
+            node().forEachGroup(group ->
+                    simulation.check(
+                            group.snapshot().waiting().keysInFlight() == 0,
+                            "keys are held in %s",
+                            group));
         }
     }
 
@@ -249,11 +244,10 @@ final class Quiescence {
             }
         }
         Map<SubscriptionFilter, Integer> found = new HashMap<>();
-        node().forEachGroup(
-                        group ->
-                                found.put(
-                                        new SubscriptionFilter(group.shareName(), group.filter()),
-                                        group.roster().size()));
+        node().forEachGroup(group ->
+                found.put(
+                        new SubscriptionFilter(group.shareName(), group.filter()),
+                        group.roster().size()));
         simulation.check(workers.equals(found), "members are %s instead of %s", found, workers);
         simulation.check(node().groups() == found.size(), "%s groups", node().groups());
         simulation.check(
@@ -267,12 +261,11 @@ final class Quiescence {
         settle();
         Link link = Objects.requireNonNull(inspector.link);
         Map<String, Integer> expected = new HashMap<>();
-        simulation.ledger.retained.forEach(
-                (topic, message) -> {
-                    if (!message.isExpired(simulation.now)) {
-                        expected.put(topic.toString(), message.number);
-                    }
-                });
+        simulation.ledger.retained.forEach((topic, message) -> {
+            if (!message.isExpired(simulation.now)) {
+                expected.put(topic.toString(), message.number);
+            }
+        });
         inspector.subscribe(link, "#");
         settle();
         Map<String, Integer> found =

@@ -115,10 +115,8 @@ class RemoteKeyOrderTest {
         String next = nextOwner();
         world.start(next);
         world.pass(3_000);
-        world.links.lose(
-                frame ->
-                        frame instanceof Frame.KeyQueueMessage
-                                || frame instanceof Frame.KeyLockReport);
+        world.links.lose(frame ->
+                frame instanceof Frame.KeyQueueMessage || frame instanceof Frame.KeyLockReport);
         worker.drop();
         world.pass(200);
         lose(OWNER, next);

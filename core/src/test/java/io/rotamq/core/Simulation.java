@@ -287,16 +287,15 @@ final class Simulation {
 
     /** Notices which sessions have ended. */
     void endSessions() {
-        sessions.removeIf(
-                session -> {
-                    boolean over = session.hasEnded();
-                    if (over) {
-                        orders.disturbed(session);
-                        ledger.waive(session);
-                        ended.add(session);
-                    }
-                    return over;
-                });
+        sessions.removeIf(session -> {
+            boolean over = session.hasEnded();
+            if (over) {
+                orders.disturbed(session);
+                ledger.waive(session);
+                ended.add(session);
+            }
+            return over;
+        });
     }
 
     void step() {

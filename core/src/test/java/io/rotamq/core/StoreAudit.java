@@ -79,11 +79,10 @@ final class StoreAudit {
 
     private boolean hasDurableWorker(Group group) {
         return simulation.sessions.stream()
-                .anyMatch(
-                        session ->
-                                session.core.isDurable()
-                                        && session.subscriptions.keySet().stream()
-                                                .anyMatch(f -> DeliveryLedger.isOf(group, f)));
+                .anyMatch(session ->
+                        session.core.isDurable()
+                                && session.subscriptions.keySet().stream()
+                                        .anyMatch(f -> DeliveryLedger.isOf(group, f)));
     }
 
     /** All is at rest, and the disk has done everything. */
@@ -122,11 +121,10 @@ final class StoreAudit {
             sessions.add(number);
             session.subscriptions
                     .keySet()
-                    .forEach(
-                            f ->
-                                    subscriptions
-                                            .computeIfAbsent(number, n -> new HashSet<>())
-                                            .add(f.toString()));
+                    .forEach(f ->
+                            subscriptions
+                                    .computeIfAbsent(number, n -> new HashSet<>())
+                                    .add(f.toString()));
             session.inbound.keySet().forEach(id -> inbound.add(new InboundRecord(number, id)));
             int stored = deliveries.getOrDefault(number, 0);
             simulation.check(
@@ -200,16 +198,15 @@ final class StoreAudit {
         for (BacklogRecord record : entries.backlogs) {
             backlogs.merge(record.group(), 1, Integer::sum);
         }
-        node.forEachGroup(
-                group -> {
-                    Integer stored = backlogs.remove(group.toString());
-                    simulation.check(
-                            stored == null || stored <= group.pending(),
-                            "%s are stored for %s, which has %s",
-                            stored,
-                            group,
-                            group.pending());
-                });
+        node.forEachGroup(group -> {
+            Integer stored = backlogs.remove(group.toString());
+            simulation.check(
+                    stored == null || stored <= group.pending(),
+                    "%s are stored for %s, which has %s",
+                    stored,
+                    group,
+                    group.pending());
+        });
         simulation.check(backlogs.isEmpty(), "backlogs of nobody: %s", backlogs);
     }
 

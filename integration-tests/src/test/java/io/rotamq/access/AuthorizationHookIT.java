@@ -43,14 +43,13 @@ class AuthorizationHookIT {
     @BeforeEach
     void useTheService() throws Exception {
         configure("");
-        service.answer(
-                request ->
-                        Response.result(
-                                switch (request.field("topic").split("/", 2)[0]) {
-                                    case "no" -> "deny";
-                                    case "acl" -> "ignore";
-                                    default -> "allow";
-                                }));
+        service.answer(request ->
+                Response.result(
+                        switch (request.field("topic").split("/", 2)[0]) {
+                            case "no" -> "deny";
+                            case "acl" -> "ignore";
+                            default -> "allow";
+                        }));
     }
 
     private void configure(String more) throws Exception {
@@ -92,11 +91,10 @@ class AuthorizationHookIT {
         RawClient writer = client("writer");
         List<String> numbers = IntStream.range(0, 300).mapToObj(String::valueOf).toList();
 
-        numbers.forEach(
-                n ->
-                        writer.send(
-                                PublishPacket.of("order/" + Integer.parseInt(n) % 3, n),
-                                PublishPacket.of("no/1", n)));
+        numbers.forEach(n ->
+                writer.send(
+                        PublishPacket.of("order/" + Integer.parseInt(n) % 3, n),
+                        PublishPacket.of("no/1", n)));
         writer.finishSending();
 
         assertThat(reader.receive(300)).extracting(Received::text).isEqualTo(numbers);
@@ -332,11 +330,8 @@ class AuthorizationHookIT {
         // With a client on each shard, since each shard applies a ban by itself.
         List<RawClient> banned =
                 IntStream.range(0, 8)
-                        .mapToObj(
-                                i ->
-                                        broker.client(
-                                                ConnectPacket.v5("b" + i)
-                                                        .credentials("banned", "x")))
+                        .mapToObj(i ->
+                                broker.client(ConnectPacket.v5("b" + i).credentials("banned", "x")))
                         .toList();
 
         broker.run("clients ban user banned");

@@ -46,11 +46,9 @@ public final class CapturedLog extends AppenderBase<ILoggingEvent> implements Au
     public void awaitLine(String... parts) {
         await().atMost(RawClient.PATIENCE)
                 .pollInterval(Duration.ofMillis(10))
-                .untilAsserted(
-                        () ->
-                                assertThat(lines)
-                                        .anyMatch(
-                                                line -> Stream.of(parts).allMatch(line::contains)));
+                .untilAsserted(() ->
+                        assertThat(lines)
+                                .anyMatch(line -> Stream.of(parts).allMatch(line::contains)));
     }
 
     @Override

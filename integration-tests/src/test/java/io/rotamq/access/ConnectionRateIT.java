@@ -63,11 +63,10 @@ class ConnectionRateIT {
             reader.subscribe("t", 0);
             List<String> ids = IntStream.range(0, 9).mapToObj(i -> "c" + i).toList();
 
-            ids.forEach(
-                    id ->
-                            broker.open()
-                                    .send(ConnectPacket.v5(id), PublishPacket.of("t", id))
-                                    .finishSending());
+            ids.forEach(id ->
+                    broker.open()
+                            .send(ConnectPacket.v5(id), PublishPacket.of("t", id))
+                            .finishSending());
 
             assertThat(reader.receive(9)).extracting(Received::text).hasSameElementsAs(ids);
         }
@@ -80,12 +79,9 @@ class ConnectionRateIT {
         try (ExecutorService devices = Executors.newVirtualThreadPerTaskExecutor();
                 ConfiguredBroker broker = broker("10/s")) {
             IntStream.range(0, 100)
-                    .forEach(
-                            i ->
-                                    devices.execute(
-                                            () ->
-                                                    connected.add(
-                                                            dial(broker.port("mqtt"), "d" + i))));
+                    .forEach(i ->
+                            devices.execute(
+                                    () -> connected.add(dial(broker.port("mqtt"), "d" + i))));
 
             await().atMost(Duration.ofSeconds(30)).until(() -> connected.size() == 100);
             assertThat(connected).allMatch(device -> device.ping().isOpen());

@@ -27,16 +27,15 @@ class DelayedAccessIT {
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         service = new HookService();
-        service.answer(
-                request -> {
-                    String topic = request.field("topic");
-                    ASKED.add(topic);
-                    boolean allowed =
-                            topic.endsWith("#")
-                                    || topic.startsWith("$delayed/1/")
-                                    || topic.startsWith("yes/");
-                    return Response.result(allowed ? "allow" : "deny");
-                });
+        service.answer(request -> {
+            String topic = request.field("topic");
+            ASKED.add(topic);
+            boolean allowed =
+                    topic.endsWith("#")
+                            || topic.startsWith("$delayed/1/")
+                            || topic.startsWith("yes/");
+            return Response.result(allowed ? "allow" : "deny");
+        });
         broker = new ConfiguredBroker(directory, "security.http.authorize.url: " + service.url());
     }
 

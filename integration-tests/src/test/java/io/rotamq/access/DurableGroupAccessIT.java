@@ -94,10 +94,9 @@ class DurableGroupAccessIT {
 
         assertThat(broker.run("groups make-durable " + late).status()).isZero();
 
-        ApiBroker.eventually(
-                () ->
-                        assertThat(broker.run("clients refusals --search reader-early").out())
-                                .contains("subscription_revoked"));
+        ApiBroker.eventually(() ->
+                assertThat(broker.run("clients refusals --search reader-early").out())
+                        .contains("subscription_revoked"));
         RawClient worker = broker.client(ConnectPacket.v5("all-worker"));
         worker.subscribe(late, 1);
         assertThat(worker.receive(500)).extracting(Received::text).doesNotHaveDuplicates();
@@ -125,10 +124,9 @@ class DurableGroupAccessIT {
 
             hooked.reload("security.http.authorize.url: " + service.url());
             for (String topic : List.of("jobs/#", POOL)) {
-                service.answer(
-                        request ->
-                                HookService.Response.result(
-                                        request.field("topic").equals(topic) ? "allow" : "deny"));
+                service.answer(request ->
+                        HookService.Response.result(
+                                request.field("topic").equals(topic) ? "allow" : "deny"));
                 assertThat(join(hooked, "a", POOL).codes())
                         .containsExactly(topic.equals(POOL) ? 1 : NOT_AUTHORIZED);
             }

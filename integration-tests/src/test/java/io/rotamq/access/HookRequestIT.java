@@ -51,11 +51,10 @@ class HookRequestIT {
                 RawClient client = RawClient.connect(broker.port())) {
             assertThat(client.tryConnect(ANN).code()).isZero();
 
-            await().untilAsserted(
-                            () ->
-                                    assertThat(service.requests)
-                                            .extracting(each -> each.uri().getPath())
-                                            .contains("/login", "/keys"));
+            await().untilAsserted(() ->
+                    assertThat(service.requests)
+                            .extracting(each -> each.uri().getPath())
+                            .contains("/login", "/keys"));
             assertThat(service.requests.getFirst().headers().getFirst("Host"))
                     .startsWith("auth_service:");
         }

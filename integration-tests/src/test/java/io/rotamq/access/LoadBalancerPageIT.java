@@ -65,10 +65,8 @@ class LoadBalancerPageIT {
     static void start() throws Exception {
         String peers =
                 IntStream.rangeClosed(1, 3)
-                        .mapToObj(
-                                i ->
-                                        "n%d=127.0.0.1:%d"
-                                                .formatted(i, FreePort.takeRange(Peer.PORTS)))
+                        .mapToObj(i ->
+                                "n%d=127.0.0.1:%d".formatted(i, FreePort.takeRange(Peer.PORTS)))
                         .collect(Collectors.joining(","));
         printed = Cli.output("cluster", "init", "--peers", peers, "--output", directory + "/conf");
         try (ExecutorService threads = Executors.newCachedThreadPool()) {

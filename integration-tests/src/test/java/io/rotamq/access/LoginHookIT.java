@@ -208,13 +208,12 @@ class LoginHookIT {
 
     @Test
     void disconnectsAClientWhenItsLoginExpires() {
-        service.answer(
-                _ ->
-                        new Response(
-                                200,
-                                "{'result': 'allow', 'expire_at': "
-                                        + (Instant.now().getEpochSecond() + 2)
-                                        + "}"));
+        service.answer(_ ->
+                new Response(
+                        200,
+                        "{'result': 'allow', 'expire_at': "
+                                + (Instant.now().getEpochSecond() + 2)
+                                + "}"));
 
         broker.client(ann("brief")).expectDisconnect(0xA0);
     }

@@ -56,10 +56,8 @@ class LostGroupSessionIT {
     }
 
     private static void awaitRefusal(ConfiguredBroker at, String id, String... parts) {
-        eventually(
-                () ->
-                        assertThat(at.run("clients refusals --wide --search " + id).out())
-                                .contains(parts));
+        eventually(() ->
+                assertThat(at.run("clients refusals --wide --search " + id).out()).contains(parts));
     }
 
     @ParameterizedTest

@@ -222,16 +222,15 @@ class MosquittoIncludesIT {
         logins.put("ann", ConnectPacket.v5("c").credentials("ann", "pw"));
         logins.put("impostor", ConnectPacket.v5("c").credentials("ann", "wrong"));
         List<String> grants = new ArrayList<>();
-        logins.forEach(
-                (name, connect) -> {
-                    try (RawClient client = RawClient.connect(port)) {
-                        if (client.tryConnect(connect).code() == 0) {
-                            Stream.of("open", "secret")
-                                    .filter(topic -> client.publish(topic, "", 1).code() < 0x80)
-                                    .forEach(topic -> grants.add(name + " " + topic));
-                        }
-                    }
-                });
+        logins.forEach((name, connect) -> {
+            try (RawClient client = RawClient.connect(port)) {
+                if (client.tryConnect(connect).code() == 0) {
+                    Stream.of("open", "secret")
+                            .filter(topic -> client.publish(topic, "", 1).code() < 0x80)
+                            .forEach(topic -> grants.add(name + " " + topic));
+                }
+            }
+        });
         return grants;
     }
 }

@@ -223,16 +223,14 @@ class MosquittoParityIT {
                     try (RawClient device = ca.open(port, "d1")) {
                         admits(device, LOGINS.getFirst());
                         Stream.of("d1", subject, "root")
-                                .filter(
-                                        name ->
-                                                device.publish(
-                                                                        PublishPacket.of(
-                                                                                        "devices/"
-                                                                                                + name,
-                                                                                        "")
-                                                                                .qos(1, 1))
-                                                                .code()
-                                                        < 0x80)
+                                .filter(name ->
+                                        device.publish(
+                                                                PublishPacket.of(
+                                                                                "devices/" + name,
+                                                                                "")
+                                                                        .qos(1, 1))
+                                                        .code()
+                                                < 0x80)
                                 .forEach(seen::add);
                     }
                     try (RawClient revoked = ca.open(port, "gone")) {
@@ -349,27 +347,23 @@ class MosquittoParityIT {
                 client.close();
             }
         }
-        clients.forEach(
-                (id, client) -> {
-                    for (String topic : TOPICS) {
-                        int code =
-                                client.publish(PublishPacket.of(topic, id).qos(1, 1).retain())
-                                        .code();
-                        seen.add(id + (code < 0x80 ? " published " : " was denied ") + topic);
-                    }
-                });
-        clients.forEach(
-                (id, client) -> {
-                    subscribeToAll(client);
-                    for (Received message : drain(client)) {
-                        seen.add(
-                                id
-                                        + " got "
-                                        + (message.retain()
-                                                ? "retained " + message.topic()
-                                                : message.topic() + " from " + message.text()));
-                    }
-                });
+        clients.forEach((id, client) -> {
+            for (String topic : TOPICS) {
+                int code = client.publish(PublishPacket.of(topic, id).qos(1, 1).retain()).code();
+                seen.add(id + (code < 0x80 ? " published " : " was denied ") + topic);
+            }
+        });
+        clients.forEach((id, client) -> {
+            subscribeToAll(client);
+            for (Received message : drain(client)) {
+                seen.add(
+                        id
+                                + " got "
+                                + (message.retain()
+                                        ? "retained " + message.topic()
+                                        : message.topic() + " from " + message.text()));
+            }
+        });
         clients.values().forEach(RawClient::close);
         return seen.stream().sorted().toList();
     }

@@ -203,10 +203,8 @@ class RateLimitIT {
     @ParameterizedTest
     @ValueSource(strings = {"100", "0/s", "-1/s", "100/", "100/fortnight", "1/2/s", "1MB/s"})
     void refusesWhatIsNoRate(String text, @TempDir Path other) {
-        assertThatThrownBy(
-                        () ->
-                                ConfiguredBroker.configuration(
-                                        other, "limits.rate.messages: " + text))
+        assertThatThrownBy(() ->
+                        ConfiguredBroker.configuration(other, "limits.rate.messages: " + text))
                 .hasMessageContainingAll("limits.rate.messages", "100/s");
     }
 }

@@ -64,11 +64,9 @@ class RemediesIT {
     }
 
     private static void awaitRemedy(String client, String reason, String remedy) {
-        eventually(
-                () ->
-                        assertThat(refusals(broker, client, reason))
-                                .anyMatch(
-                                        each -> each.path("remedy").asString("").contains(remedy)));
+        eventually(() ->
+                assertThat(refusals(broker, client, reason))
+                        .anyMatch(each -> each.path("remedy").asString("").contains(remedy)));
     }
 
     static Stream<Arguments> requests() {
@@ -244,10 +242,9 @@ class RemediesIT {
             full.client(ConnectPacket.v5("only"));
             full.open().expectClosed();
 
-            eventually(
-                    () ->
-                            assertThat(refusals(full, "", "too_many_connections").toString())
-                                    .contains("limits.max-connections", "127.0.0.1"));
+            eventually(() ->
+                    assertThat(refusals(full, "", "too_many_connections").toString())
+                            .contains("limits.max-connections", "127.0.0.1"));
         }
     }
 
@@ -261,11 +258,10 @@ class RemediesIT {
                                 "security.http: {login.url: '%s', authorize.url: '%<s', timeout: 1m}"
                                         .formatted(service.url()),
                                 "limits.connect-timeout=1s")) {
-            service.answer(
-                    request ->
-                            request.field("password").equals("quick")
-                                    ? HookService.Response.result("allow")
-                                    : HookService.HANG);
+            service.answer(request ->
+                    request.field("password").equals("quick")
+                            ? HookService.Response.result("allow")
+                            : HookService.HANG);
             RawClient mute = slow.open();
             RawClient v3 = slow.open().level(4).send(ConnectPacket.v4("v3").credentials("u", "p"));
             RawClient will =

@@ -141,14 +141,12 @@ class RemoteKeysIT {
 
             assertThat(
                             Stream.of("inside", "outside")
-                                    .map(
-                                            id ->
-                                                    broker.client(
-                                                                    ConnectPacket.v5(id)
-                                                                            .credentials(
-                                                                                    "jwt", token))
-                                                            .trySubscribe(subscribe)
-                                                            .code()))
+                                    .map(id ->
+                                            broker.client(
+                                                            ConnectPacket.v5(id)
+                                                                    .credentials("jwt", token))
+                                                    .trySubscribe(subscribe)
+                                                    .code()))
                     .containsExactly(0, 0x87);
         }
     }

@@ -50,12 +50,9 @@ class RevokedWorkersIT {
     }
 
     private static void awaitSubscriber(String topic) {
-        eventually(
-                () ->
-                        assertThat(
-                                        broker.json("clients subscriptions --topic " + topic)
-                                                .path("items"))
-                                .hasSize(1));
+        eventually(() ->
+                assertThat(broker.json("clients subscriptions --topic " + topic).path("items"))
+                        .hasSize(1));
     }
 
     @ParameterizedTest
@@ -122,10 +119,8 @@ class RevokedWorkersIT {
                                 .decoder(message -> Event.of("key", 0, 1, message))
                                 .start(
                                         Gate.latestState(new MemoryStore())
-                                                .build(
-                                                        (event, _) ->
-                                                                seen.add(
-                                                                        event.message().text())))) {
+                                                .build((event, _) ->
+                                                        seen.add(event.message().text())))) {
             broker.reload(REVOKED);
             eventually(() -> assertThat(log.lines).anyMatch(line -> line.contains("0x87")));
 

@@ -319,14 +319,13 @@ class SharedFilesIT {
         JsonNode all = JsonMapper.shared().readTree(get(n1, "/api/v1/doctor")).path("findings");
         return all.valueStream()
                 .filter(each -> each.path("check").asString().equals("copies"))
-                .map(
-                        each ->
-                                each.path("node").asString("all")
-                                        + ": "
-                                        + each.path("text").asString()
-                                        + (each.hasNonNull("fix")
-                                                ? "; " + each.path("fix").asString()
-                                                : ""))
+                .map(each ->
+                        each.path("node").asString("all")
+                                + ": "
+                                + each.path("text").asString()
+                                + (each.hasNonNull("fix")
+                                        ? "; " + each.path("fix").asString()
+                                        : ""))
                 .toList();
     }
 

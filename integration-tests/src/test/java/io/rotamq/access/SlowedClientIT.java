@@ -167,14 +167,9 @@ class SlowedClientIT {
         RawClient flooder = broker.client(stuck("flood").keepAlive(3));
 
         CompletableFuture<Void> flood =
-                CompletableFuture.runAsync(
-                        () ->
-                                numbers(1_000)
-                                        .forEach(
-                                                _ ->
-                                                        flooder.send(
-                                                                PublishPacket.of(
-                                                                        "nobody", PADDING))));
+                CompletableFuture.runAsync(() ->
+                        numbers(1_000)
+                                .forEach(_ -> flooder.send(PublishPacket.of("nobody", PADDING))));
 
         IntStream.range(0, 3).forEach(_ -> flooder.expect(Type.PINGRESP));
         assertThat(flood).isNotDone();
@@ -236,18 +231,15 @@ class SlowedClientIT {
     }
 
     private static void awaitReceived(Socket socket) {
-        await().until(
-                        () ->
-                                TcpSocket.of(socket).stream()
-                                        .anyMatch(own -> own.unacknowledgedBytes() == 0));
+        await().until(() ->
+                TcpSocket.of(socket).stream().anyMatch(own -> own.unacknowledgedBytes() == 0));
     }
 
     private static void awaitUnread(Socket socket, LongPredicate bytes) {
-        await().until(
-                        () ->
-                                TcpSocket.peerOf(socket).stream()
-                                        .mapToLong(TcpSocket::unreadBytes)
-                                        .anyMatch(bytes));
+        await().until(() ->
+                TcpSocket.peerOf(socket).stream()
+                        .mapToLong(TcpSocket::unreadBytes)
+                        .anyMatch(bytes));
     }
 
     private static boolean isSlowed(String id) {
@@ -295,11 +287,8 @@ class SlowedClientIT {
             stopping.run("streams subscribe kept readers --type failover");
             RawClient writer = stopping.client(ConnectPacket.v5("writer"));
             IntStream.range(0, 5)
-                    .forEach(
-                            i ->
-                                    writer.send(
-                                            PublishPacket.of("kept", String.valueOf(i))
-                                                    .qos(1, i + 1)));
+                    .forEach(i ->
+                            writer.send(PublishPacket.of("kept", String.valueOf(i)).qos(1, i + 1)));
             writer.send("c0 00").await(Type.PINGRESP, 0);
 
             stopping.restart();

@@ -62,30 +62,19 @@ class AdminAccessIT {
         try (ApiBroker api = new ApiBroker("admin.tokens-file=" + file)) {
             assertThat(api.broker.adminRoutes())
                     .hasSizeGreaterThan(40)
-                    .allSatisfy(
-                            route -> {
-                                boolean open =
-                                        route.path().matches("/|/health/.*|/(dashboard|assets)/.*");
-                                boolean adminOnly =
-                                        !route.method().equals("GET") || route.role() == Role.ADMIN;
-                                assertThat(
-                                                api.send(route.method(), path(route), "")
-                                                                .statusCode()
-                                                        == 401)
-                                        .isEqualTo(!open);
-                                assertThat(status(api, route, "rmq_wrong") == 401).isEqualTo(!open);
-                                assertThat(status(api, route, viewer))
-                                        .isIn(
-                                                adminOnly
-                                                        ? List.of(403)
-                                                        : List.of(200, 400, 404, 409, 503));
-                                assertThat(status(api, route, admin)).isIn(200, 400, 404, 409, 503);
-                                assertThat(status(api, route, publisher) == 403)
-                                        .isEqualTo(
-                                                !open
-                                                        && !route.path()
-                                                                .matches("(/api/v1)?/publish"));
-                            });
+                    .allSatisfy(route -> {
+                        boolean open = route.path().matches("/|/health/.*|/(dashboard|assets)/.*");
+                        boolean adminOnly =
+                                !route.method().equals("GET") || route.role() == Role.ADMIN;
+                        assertThat(api.send(route.method(), path(route), "").statusCode() == 401)
+                                .isEqualTo(!open);
+                        assertThat(status(api, route, "rmq_wrong") == 401).isEqualTo(!open);
+                        assertThat(status(api, route, viewer))
+                                .isIn(adminOnly ? List.of(403) : List.of(200, 400, 404, 409, 503));
+                        assertThat(status(api, route, admin)).isIn(200, 400, 404, 409, 503);
+                        assertThat(status(api, route, publisher) == 403)
+                                .isEqualTo(!open && !route.path().matches("(/api/v1)?/publish"));
+                    });
             assertThat(api.send("HEAD", "/metrics", "").headers().firstValue("WWW-Authenticate"))
                     .hasValue("Bearer realm=\"rotamq\"");
             assertThat(
@@ -103,18 +92,13 @@ class AdminAccessIT {
         try (ApiBroker api = new ApiBroker()) {
             assertThat(api.broker.adminRoutes())
                     .hasSizeGreaterThan(40)
-                    .allSatisfy(
-                            route -> {
-                                String request = route.method() + " " + path(route);
-                                assertThat(statusFrom("http://other.example", api, route))
-                                        .isEqualTo(403);
-                                assertThat(
-                                                api.statusLine(
-                                                        request + " HTTP/1.1\nHost: other.example"))
-                                        .endsWith(" 403");
-                                assertThat(statusFrom(api.url(), api, route))
-                                        .isNotIn(401, 403, 500);
-                            });
+                    .allSatisfy(route -> {
+                        String request = route.method() + " " + path(route);
+                        assertThat(statusFrom("http://other.example", api, route)).isEqualTo(403);
+                        assertThat(api.statusLine(request + " HTTP/1.1\nHost: other.example"))
+                                .endsWith(" 403");
+                        assertThat(statusFrom(api.url(), api, route)).isNotIn(401, 403, 500);
+                    });
         }
     }
 
@@ -160,10 +144,8 @@ class AdminAccessIT {
             assertThat(whoami(api, first)).isEqualTo(401);
             Files.writeString(file, "broken");
             assertThat(whoami(api, second)).isEqualTo(200);
-            assertThatThrownBy(
-                            () ->
-                                    api.broker.reload(
-                                            ApiBroker.configuration("admin.tokens-file=" + file)))
+            assertThatThrownBy(() ->
+                            api.broker.reload(ApiBroker.configuration("admin.tokens-file=" + file)))
                     .hasMessageContaining("tokens:1: expected name:role:sha256");
             Files.writeString(file, "");
             assertThat(whoami(api, second)).isEqualTo(401);

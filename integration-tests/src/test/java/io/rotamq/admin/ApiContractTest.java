@@ -29,28 +29,24 @@ class ApiContractTest {
         JsonNode document = api.get("/openapi.json");
         List<String> described = new ArrayList<>();
         document.path("paths")
-                .forEachEntry(
-                        (path, item) ->
-                                item.forEachEntry(
-                                        (method, operation) ->
-                                                described.add(
-                                                        method.toUpperCase(Locale.ROOT)
-                                                                + " "
-                                                                + path
-                                                                + " "
-                                                                + leastRole(operation))));
+                .forEachEntry((path, item) ->
+                        item.forEachEntry((method, operation) ->
+                                described.add(
+                                        method.toUpperCase(Locale.ROOT)
+                                                + " "
+                                                + path
+                                                + " "
+                                                + leastRole(operation))));
         assertThat(described)
                 .containsExactlyInAnyOrderElementsOf(
                         api.broker.adminRoutes().stream()
                                 .filter(Route::isApi)
-                                .map(
-                                        route ->
-                                                route.method()
-                                                        + " "
-                                                        + route.path()
-                                                        + " "
-                                                        + Objects.requireNonNull(route.role())
-                                                                .label())
+                                .map(route ->
+                                        route.method()
+                                                + " "
+                                                + route.path()
+                                                + " "
+                                                + Objects.requireNonNull(route.role()).label())
                                 .toList());
         assertThat(document.findValuesAsString("operationId"))
                 .hasSameSizeAs(described)

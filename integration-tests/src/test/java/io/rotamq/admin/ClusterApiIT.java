@@ -58,10 +58,9 @@ class ClusterApiIT {
             RawClient near = a.client("c2");
             RawClient far = b.client("c3");
             b.client("c4");
-            ApiBroker.eventually(
-                    () ->
-                            assertThat(a.all("/clients?limit=1", "node"))
-                                    .containsExactly("b", "a", "b", "b"));
+            ApiBroker.eventually(() ->
+                    assertThat(a.all("/clients?limit=1", "node"))
+                            .containsExactly("b", "a", "b", "b"));
             a.awaitValue("/overview", "/sessions", 4);
             a.awaitValue("/client?id=c1", "/subscriptions/0/filter", "$share/g/t");
             a.awaitValue("/groups", "/items/0/connected", 1);
@@ -81,30 +80,24 @@ class ClusterApiIT {
             assertThat(a.call("DELETE", "/client?id=c1", "").path("node").asString())
                     .isEqualTo("b");
             a.call("DELETE", "/retained/message?topic=t", "");
-            ApiBroker.eventually(
-                    () ->
-                            assertThat(b.broker.node().admin().retained(TopicName.of("t")))
-                                    .isEmpty());
+            ApiBroker.eventually(() ->
+                    assertThat(b.broker.node().admin().retained(TopicName.of("t"))).isEmpty());
             a.call("PATCH", "/sharing", "{'enabled':false}");
-            ApiBroker.eventually(
-                    () ->
-                            assertThat(
-                                            far.trySubscribe(
-                                                            SubscribePacket.id(1)
-                                                                    .filter("$share/x/y", 0))
-                                                    .code())
-                                    .isEqualTo(0x9E));
+            ApiBroker.eventually(() ->
+                    assertThat(
+                                    far.trySubscribe(SubscribePacket.id(1).filter("$share/x/y", 0))
+                                            .code())
+                            .isEqualTo(0x9E));
             assertThat(
                             a.get("/doctor")
                                     .path("findings")
                                     .valueStream()
-                                    .map(
-                                            each ->
-                                                    each.path("level").asString()
-                                                            + " "
-                                                            + each.path("check").asString()
-                                                            + " "
-                                                            + each.path("node").asString("")))
+                                    .map(each ->
+                                            each.path("level").asString()
+                                                    + " "
+                                                    + each.path("check").asString()
+                                                    + " "
+                                                    + each.path("node").asString("")))
                     .contains(
                             "ok ports a",
                             "ok ports b",
@@ -140,10 +133,9 @@ class ClusterApiIT {
             a.call("POST", "/group/resume?share=g", "");
 
             assertThat(worker.delivery().text()).isEqualTo("y");
-            ApiBroker.eventually(
-                    () ->
-                            assertThat(a.get("/group?share=g").at("/scale/job-seconds").isNumber())
-                                    .isTrue());
+            ApiBroker.eventually(() ->
+                    assertThat(a.get("/group?share=g").at("/scale/job-seconds").isNumber())
+                            .isTrue());
         }
     }
 
@@ -176,14 +168,11 @@ class ClusterApiIT {
                             Stream.of(a, b)
                                     .flatMap(
                                             node -> node.send("GET", "/metrics", "").body().lines())
-                                    .filter(
-                                            line ->
-                                                    line.startsWith(
-                                                            "rotamq_share_group_backlog_messages{"))
-                                    .mapToDouble(
-                                            line ->
-                                                    Double.parseDouble(
-                                                            line.substring(line.lastIndexOf(' '))))
+                                    .filter(line ->
+                                            line.startsWith("rotamq_share_group_backlog_messages{"))
+                                    .mapToDouble(line ->
+                                            Double.parseDouble(
+                                                    line.substring(line.lastIndexOf(' '))))
                                     .sum())
                     .isEqualTo(20);
         }

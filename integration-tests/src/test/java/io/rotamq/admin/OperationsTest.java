@@ -125,15 +125,14 @@ class OperationsTest {
         api.call("PATCH", "/sharing" + group, "{'strategy':'key_shared'}");
         api.worker("keeps-the-group", "$share/retry/retry").leave();
         api.call("POST", "/publish", "{'topic':'retry','payload':'poison'}");
-        ApiBroker.eventually(
-                () -> {
-                    try (RawClient crashing = api.client("crashing")) {
-                        crashing.subscribe("$share/retry/retry", 1);
-                        crashing.delivery();
-                    }
-                    api.awaitValue("/group" + group, "/waiting/messages", 1);
-                    assertThat(api.get("/group" + group).at("/waiting/retrying").asInt()).isOne();
-                });
+        ApiBroker.eventually(() -> {
+            try (RawClient crashing = api.client("crashing")) {
+                crashing.subscribe("$share/retry/retry", 1);
+                crashing.delivery();
+            }
+            api.awaitValue("/group" + group, "/waiting/messages", 1);
+            assertThat(api.get("/group" + group).at("/waiting/retrying").asInt()).isOne();
+        });
         assertThat(api.call("DELETE", "/group/backlog" + group, "").path("purged").asInt()).isOne();
         api.call("POST", "/publish", "{'topic':'retry','payload':'next'}");
         assertThat(api.worker("healthy", "$share/retry/retry").receive().text()).isEqualTo("next");

@@ -57,10 +57,8 @@ class OverviewTest {
             api.awaitValue("/overview", "/backlog", 3);
             assertThat(api.get("/overview").path("groups").asInt()).isOne();
             for (String path : new String[] {"/history", "/history?share=g&filter=s/%23"}) {
-                ApiBroker.eventually(
-                        () ->
-                                assertThat(api.get(path).findValuesAsString("backlog"))
-                                        .contains("3"));
+                ApiBroker.eventually(() ->
+                        assertThat(api.get(path).findValuesAsString("backlog")).contains("3"));
             }
             assertThat(api.get("/history").findValues("received"))
                     .anyMatch(rate -> rate.asDouble() > 0);
@@ -89,10 +87,8 @@ class OverviewTest {
                         "/publish",
                         "{'topic':'jobs','payload':'" + "x".repeat(100_000) + "'}");
             }
-            ApiBroker.eventually(
-                    () ->
-                            assertThat(api.get("/overview").path("disk-bytes").asLong())
-                                    .isPositive());
+            ApiBroker.eventually(() ->
+                    assertThat(api.get("/overview").path("disk-bytes").asLong()).isPositive());
             assertThat(api.get("/overview").path("disk-limit").asLong()).isEqualTo(1L << 30);
         }
     }

@@ -62,16 +62,14 @@ class OwnerTokenIT {
                     .isEqualTo(PosixFilePermissions.fromString("rw-------"));
             assertThat(api.broker.adminRoutes())
                     .hasSizeGreaterThan(40)
-                    .allSatisfy(
-                            route -> {
-                                String path = route.path().replaceAll("\\{.*?}", "x");
-                                String request = route.method() + " " + path;
-                                boolean open =
-                                        path.matches("/|/metrics|/(health|dashboard|assets)/.*");
-                                assertThat(status(api, request, "") == 401).isEqualTo(!open);
-                                assertThat(status(api, request, "rmq_x") == 401).isEqualTo(!open);
-                                assertThat(status(api, request, token("a"))).isNotIn(401, 403);
-                            });
+                    .allSatisfy(route -> {
+                        String path = route.path().replaceAll("\\{.*?}", "x");
+                        String request = route.method() + " " + path;
+                        boolean open = path.matches("/|/metrics|/(health|dashboard|assets)/.*");
+                        assertThat(status(api, request, "") == 401).isEqualTo(!open);
+                        assertThat(status(api, request, "rmq_x") == 401).isEqualTo(!open);
+                        assertThat(status(api, request, token("a"))).isNotIn(401, 403);
+                    });
             assertThat(api.send("GET", "/api/v1/whoami", "", "Authorization", "Bearer x").body())
                     .contains(file("a").toString());
         }

@@ -177,10 +177,9 @@ class SubscriptionsIT {
             b.client("far").subscribe("s/1", 0);
             a.client("near").subscribe("other", 1);
             try (Events events = new Events(a, "s/#", "")) {
-                ApiBroker.eventually(
-                        () ->
-                                assertThat(b.all("/subscriptions?limit=1", "filter"))
-                                        .containsExactly("$share/g/s/+", "other", "s/#", "s/1"));
+                ApiBroker.eventually(() ->
+                        assertThat(b.all("/subscriptions?limit=1", "filter"))
+                                .containsExactly("$share/g/s/+", "other", "s/#", "s/1"));
                 assertThat(b.all("/subscriptions?topic=s/2", "node")).containsExactly("b", "a");
                 assertThat(a.all("/subscriptions?search=FAR", "filter")).containsExactly("s/1");
                 assertThat(a.status("GET", "/subscriptions?topic=%23")).isEqualTo(400);

@@ -84,12 +84,11 @@ class LowerLimitsIT extends ApplyingBroker {
         api.worker("slow", "$share/pool/jobs/#").delivery();
         api.worker("quick", "$share/pool/jobs/#").receive();
 
-        ApiBroker.eventually(
-                () ->
-                        assertThat(losses("jobs", "'max-age': '1s'").findValuesAsString("text"))
-                                .containsExactly(
-                                        "4 unfinished jobs of group pool",
-                                        "5 unfinished jobs of group other"));
+        ApiBroker.eventually(() ->
+                assertThat(losses("jobs", "'max-age': '1s'").findValuesAsString("text"))
+                        .containsExactly(
+                                "4 unfinished jobs of group pool",
+                                "5 unfinished jobs of group other"));
         assertThat(rotamq(apply(FILE.formatted(1, "max-age: 1s"))).status()).isOne();
     }
 

@@ -85,10 +85,9 @@ class ModulesTest {
     })
     void kafkaJdbcDriversAndGrpcComeOnlyWithTheModuleThatUsesThem(String group, String user) {
         assertThat(modulesWithCode())
-                .filteredOn(
-                        module ->
-                                Poms.dependencies(module).stream()
-                                        .anyMatch(name -> name.startsWith(group + ":")))
+                .filteredOn(module ->
+                        Poms.dependencies(module).stream()
+                                .anyMatch(name -> name.startsWith(group + ":")))
                 .containsExactlyInAnyOrder(user, "server", "bench");
     }
 

@@ -41,12 +41,9 @@ class NamesTest {
                             public void check(JavaClass type, ConditionEvents events) {
                                 boolean extended =
                                         type.getSubclasses().stream()
-                                                .anyMatch(
-                                                        s ->
-                                                                s.getPackageName()
-                                                                        .equals(
-                                                                                type
-                                                                                        .getPackageName()));
+                                                .anyMatch(s ->
+                                                        s.getPackageName()
+                                                                .equals(type.getPackageName()));
                                 events.add(
                                         new SimpleConditionEvent(type, extended, type.getName()));
                             }

@@ -107,10 +107,8 @@ class ReflectedNamesTest {
                 .filter(source -> source.getKey().getParent().equals(folder))
                 .flatMap(source -> find(CLASS_NAME, source.getValue()))
                 .map(ReflectedNamesTest::load)
-                .<Member>flatMap(
-                        type ->
-                                Stream.concat(
-                                        Stream.of(type.getMethods()), Stream.of(type.getFields())))
+                .<Member>flatMap(type ->
+                        Stream.concat(Stream.of(type.getMethods()), Stream.of(type.getFields())))
                 .map(Member::getName)
                 .toList();
     }

@@ -28,10 +28,8 @@ class StateMachineTest {
                         callers(
                                 "SessionRecordWriter#(session|(un)?subscribed|inbound|queued|sent"
                                         + "|pubrecReceived|removed|replay.*|ended|erase)"))
-                .allMatch(
-                        caller ->
-                                caller.matches(
-                                        "SessionChange\\$\\w+#write|SessionRecordWriter#\\w+"));
+                .allMatch(caller ->
+                        caller.matches("SessionChange\\$\\w+#write|SessionRecordWriter#\\w+"));
         assertThat(callers("SessionChange(\\$\\w+)?#write")).containsOnly("SessionState#execute");
     }
 
@@ -53,10 +51,9 @@ class StateMachineTest {
                 Production.CLASSES.stream()
                         .filter(type -> type.getPackageName().startsWith("io.rotamq.core"))
                         .flatMap(type -> type.getAccessesFromSelf().stream())
-                        .filter(
-                                access ->
-                                        name(access.getTargetOwner().getName(), access.getName())
-                                                .matches(targets))
+                        .filter(access ->
+                                name(access.getTargetOwner().getName(), access.getName())
+                                        .matches(targets))
                         .map(StateMachineTest::origin)
                         .toList();
         assertThat(callers).as("users of %s", targets).isNotEmpty();

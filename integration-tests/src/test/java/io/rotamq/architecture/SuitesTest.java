@@ -62,10 +62,8 @@ class SuitesTest {
     void everyClassWithTestsHasANameThatMavenRuns() {
         assertThat(TESTS)
                 .filteredOn(source -> !source.isAbstract())
-                .filteredOn(
-                        source ->
-                                source.references().stream()
-                                        .anyMatch(TEST_ANNOTATION.asMatchPredicate()))
+                .filteredOn(source ->
+                        source.references().stream().anyMatch(TEST_ANNOTATION.asMatchPredicate()))
                 .extracting(SourceFile::name)
                 .isNotEmpty()
                 .filteredOn(name -> !name.endsWith("Test") && !name.endsWith("IT"))
@@ -115,11 +113,8 @@ class SuitesTest {
     private static List<Suite> suites() throws IOException {
         return PROFILE.matcher(Files.readString(Path.of("../pom.xml")))
                 .results()
-                .map(
-                        found ->
-                                new Suite(
-                                        found.group(1),
-                                        List.of(found.group(2).strip().split(",\\s*"))))
+                .map(found ->
+                        new Suite(found.group(1), List.of(found.group(2).strip().split(",\\s*"))))
                 .toList();
     }
 

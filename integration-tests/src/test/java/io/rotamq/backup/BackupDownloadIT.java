@@ -151,11 +151,10 @@ class BackupDownloadIT {
             assertThat(silent.getInputStream().readNBytes(12)).asString().endsWith("200");
 
             await().atMost(Wait.LIMIT)
-                    .until(
-                            () ->
-                                    Cli.run("backup", "--download", path("b.zip"), "--admin", admin)
-                                                    .status()
-                                            == 0);
+                    .until(() ->
+                            Cli.run("backup", "--download", path("b.zip"), "--admin", admin)
+                                            .status()
+                                    == 0);
         }
     }
 

@@ -28,11 +28,10 @@ class RestoredIdsIT {
     private final List<StreamPosition> positions = new CopyOnWriteArrayList<>();
     private final Gate<Transaction> gate =
             Gate.streamPosition(new MemoryStore())
-                    .build(
-                            (event, _) -> {
-                                positions.add(StreamPosition.of(event.message()));
-                                applied.add(event.text());
-                            });
+                    .build((event, _) -> {
+                        positions.add(StreamPosition.of(event.message()));
+                        applied.add(event.text());
+                    });
 
     @TempDir Path directory;
 

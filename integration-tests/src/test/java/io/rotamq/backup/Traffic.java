@@ -150,18 +150,17 @@ final class Traffic implements AutoCloseable {
     static void assertSessionHas(int port, String clientId, Collection<String> messages) {
         eventually()
                 .pollInSameThread()
-                .until(
-                        () -> {
-                            try (RawClient client = RawClient.connect(port)) {
-                                Received connack =
-                                        client.level(5).send(persistent(clientId)).read(PATIENCE);
-                                if (connack.code() == 0) {
-                                    assertThat(connack.sessionPresent()).as(clientId).isTrue();
-                                    receive(client, clientId, new HashSet<>(messages));
-                                }
-                                return connack.code() == 0;
-                            }
-                        });
+                .until(() -> {
+                    try (RawClient client = RawClient.connect(port)) {
+                        Received connack =
+                                client.level(5).send(persistent(clientId)).read(PATIENCE);
+                        if (connack.code() == 0) {
+                            assertThat(connack.sessionPresent()).as(clientId).isTrue();
+                            receive(client, clientId, new HashSet<>(messages));
+                        }
+                        return connack.code() == 0;
+                    }
+                });
     }
 
     private static void receive(RawClient client, String clientId, Set<String> missing) {

@@ -101,14 +101,13 @@ class BridgeOperationsIT {
     @Test
     void anInvalidReloadChangesNothing() throws Exception {
         try (Site site = new Site(directory, bridge(remote.port, UP_AND_DOWN)).connected()) {
-            assertThatThrownBy(
-                            () ->
-                                    site.reload(
-                                            bridge(
-                                                    nowhere,
-                                                    UP_AND_DOWN,
-                                                    "username: u",
-                                                    "password-file: missing")))
+            assertThatThrownBy(() ->
+                            site.reload(
+                                    bridge(
+                                            nowhere,
+                                            UP_AND_DOWN,
+                                            "username: u",
+                                            "password-file: missing")))
                     .hasMessageContainingAll("bridge far: password-file", "missing");
             assertThat(site.status().at("/addresses/0").asString()).endsWith(":" + remote.port);
             assertThat(site.command("show", "other").err()).contains("no bridge named other");
@@ -147,10 +146,9 @@ class BridgeOperationsIT {
             site.restart("");
             site.await("/state", "removed");
             RawClient near = site.client();
-            eventually(
-                    () ->
-                            assertThat(site.api().get("/explain?topic=up").toString())
-                                    .doesNotContain("$bridge/far"));
+            eventually(() ->
+                    assertThat(site.api().get("/explain?topic=up").toString())
+                            .doesNotContain("$bridge/far"));
             near.publish("up", "unbridged", 1);
             site.reload(bridge(remote.port, "{pattern: up}"));
             near.publish("up", "live", 1);
@@ -190,10 +188,8 @@ class BridgeOperationsIT {
             near.publish(PublishPacket.of("brief", "").qos(1, 1).with(Property.MESSAGE_EXPIRY, 1));
             near.publish(
                     PublishPacket.of("lasting", "").qos(1, 2).with(Property.MESSAGE_EXPIRY, 600));
-            eventually(
-                    () ->
-                            assertThat(site.status().at("/queue/oldest-seconds").asInt())
-                                    .isPositive());
+            eventually(() ->
+                    assertThat(site.status().at("/queue/oldest-seconds").asInt()).isPositive());
             site.api().call("POST", "/publish", "{'topic': 'last', 'qos': 1}");
 
             site.reload(bridge(remote.port, "{pattern: '#'}"));
@@ -257,10 +253,9 @@ class BridgeOperationsIT {
                     site.api().call("POST", "/traces", "{'filter': 'up'}").path("id").asString();
             site.client().publish("up", "", 1);
 
-            eventually(
-                    () ->
-                            assertThat(site.api().get("/traces/" + id).toString())
-                                    .contains("the remote broker of $bridge/far has it as x/up"));
+            eventually(() ->
+                    assertThat(site.api().get("/traces/" + id).toString())
+                            .contains("the remote broker of $bridge/far has it as x/up"));
         }
     }
 

@@ -166,11 +166,9 @@ class ClusterBridgeIT {
                                 "[127.0.0.1:%d, 127.0.0.1:%d]".formatted(line.port(), r2.port),
                                 TOPICS));
         Stream.of("n1", "n2", "n3")
-                .map(
-                        name ->
-                                CompletableFuture.runAsync(
-                                        () -> start(etcd, name, file),
-                                        Thread.ofPlatform().daemon()::start))
+                .map(name ->
+                        CompletableFuture.runAsync(
+                                () -> start(etcd, name, file), Thread.ofPlatform().daemon()::start))
                 .toList()
                 .forEach(CompletableFuture::join);
         String runner =

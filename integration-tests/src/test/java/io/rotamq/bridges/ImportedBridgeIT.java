@@ -56,10 +56,9 @@ class ImportedBridgeIT {
             Stream.of(
                             "bare/a out/a in/a/x in/a/y both/a qos/a pre/a local/a remote/a empty/a one/a tree/a/b forest/a/b plus/a more/a more/a/b glued single alone noted/a wide/a wide/narrow/a group/a queue/a x other"
                                     .split(" "))
-                    .flatMap(
-                            topic ->
-                                    Stream.of("", "L/", "R/", "L-", "R-", "$R/")
-                                            .map(prefix -> prefix + topic))
+                    .flatMap(topic ->
+                            Stream.of("", "L/", "R/", "L-", "R-", "$R/")
+                                    .map(prefix -> prefix + topic))
                     .toList();
 
     private static final int NO_RETAINED = 0x20;

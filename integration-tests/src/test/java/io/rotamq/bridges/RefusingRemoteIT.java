@@ -158,12 +158,11 @@ class RefusingRemoteIT {
     void aDeniedTopicAtQos0DoesNotEndEveryConnection() throws Exception {
         try (Site site = site("", TOPICS, "protocol: 3.1.1").connected()) {
             RawClient near = site.client();
-            eventually(
-                    () -> {
-                        near.publish("up/denied", "", 0);
-                        assertThat(site.status().at("/problem").asString(""))
-                                .contains("over messages on up/denied");
-                    });
+            eventually(() -> {
+                near.publish("up/denied", "", 0);
+                assertThat(site.status().at("/problem").asString(""))
+                        .contains("over messages on up/denied");
+            });
             int connections = site.status().at("/counts/connections").asInt();
 
             near.publish("up/denied", "", 0);

@@ -89,10 +89,9 @@ abstract class RetainedFixture {
     }
 
     void awaitOnBothSides(Map<String, String> state) {
-        eventually(
-                () -> {
-                    assertThat(retained(site::client)).as("here").isEqualTo(state);
-                    assertThat(retained(remote::client)).as("there").isEqualTo(state);
-                });
+        eventually(() -> {
+            assertThat(retained(site::client)).as("here").isEqualTo(state);
+            assertThat(retained(remote::client)).as("there").isEqualTo(state);
+        });
     }
 }

@@ -209,10 +209,9 @@ class RetainedStateIT extends RetainedFixture {
             retain(far, "s/a", "", 0);
             retain(far, "s/gone", "", 0);
             line.refuse(false);
-            eventually(
-                    () ->
-                            assertThat(Cli.output("bridges", "show", "far", "--admin", admin.url()))
-                                    .containsPattern("s/(a|gone) is to be deleted"));
+            eventually(() ->
+                    assertThat(Cli.output("bridges", "show", "far", "--admin", admin.url()))
+                            .containsPattern("s/(a|gone) is to be deleted"));
             assertThat(retained(near)).containsOnlyKeys("s/a", "s/gone");
             retain(far, "s/a", "newer", 1);
 

@@ -55,17 +55,16 @@ public final class ScriptedBroker implements AutoCloseable {
     /** Gives each connection to the script in turn, and closes it afterwards. */
     public void serve(Script script) {
         Thread.ofVirtual()
-                .start(
-                        () -> {
-                            while (!server.isClosed()) {
-                                try (Socket socket = accept()) {
-                                    socket.setSoTimeout(0);
-                                    script.run(new Peer(socket));
-                                } catch (IOException ended) {
-                                    // The bridge connects again, or the test is over.
-                                }
-                            }
-                        });
+                .start(() -> {
+                    while (!server.isClosed()) {
+                        try (Socket socket = accept()) {
+                            socket.setSoTimeout(0);
+                            script.run(new Peer(socket));
+                        } catch (IOException ended) {
+                            // The bridge connects again, or the test is over.
+                        }
+                    }
+                });
     }
 
     /** What a broker does with one connection. */

@@ -41,12 +41,11 @@ public final class Inbox {
         Awaitility.await()
                 .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(5))
-                .untilAsserted(
-                        () -> {
-                            int sum = inboxes.stream().mapToInt(Inbox::size).sum();
-                            if (sum < count) {
-                                throw new AssertionError("%d of %d came".formatted(sum, count));
-                            }
-                        });
+                .untilAsserted(() -> {
+                    int sum = inboxes.stream().mapToInt(Inbox::size).sum();
+                    if (sum < count) {
+                        throw new AssertionError("%d of %d came".formatted(sum, count));
+                    }
+                });
     }
 }

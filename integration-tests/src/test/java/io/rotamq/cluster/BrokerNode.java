@@ -92,11 +92,10 @@ public final class BrokerNode extends ClusterNode {
         Awaitility.await()
                 .atMost(PATIENCE)
                 .ignoreExceptions()
-                .untilAsserted(
-                        () ->
-                                assertThat(members(share, filter).filter(counts).count())
-                                        .as("members that %s sees", name)
-                                        .isEqualTo(count));
+                .untilAsserted(() ->
+                        assertThat(members(share, filter).filter(counts).count())
+                                .as("members that %s sees", name)
+                                .isEqualTo(count));
     }
 
     /** On which node each member of the group is, as this one shows it. */

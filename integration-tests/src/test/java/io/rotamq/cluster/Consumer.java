@@ -77,24 +77,22 @@ final class Consumer implements AutoCloseable {
     /** Has the client do something between two deliveries; its answer. */
     <T> T ask(Function<RawClient, T> wish) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        wishes.add(
-                () -> {
-                    try {
-                        answer.complete(wish.apply(client));
-                    } catch (AssertionError | RuntimeException e) {
-                        answer.completeExceptionally(e);
-                    }
-                });
+        wishes.add(() -> {
+            try {
+                answer.complete(wish.apply(client));
+            } catch (AssertionError | RuntimeException e) {
+                answer.completeExceptionally(e);
+            }
+        });
         return answer.orTimeout(30, TimeUnit.SECONDS).join();
     }
 
     /** From now on it acknowledges nothing. */
     void stick() {
-        ask(
-                any -> {
-                    acknowledging = false;
-                    return any;
-                });
+        ask(any -> {
+            acknowledging = false;
+            return any;
+        });
     }
 
     /** When {@link #awaitEnd} has returned: the code the broker ended it with; -1: none. */
@@ -135,12 +133,11 @@ final class Consumer implements AutoCloseable {
     @Override
     public void close() {
         if (!end.isDone()) {
-            ask(
-                    each -> {
-                        leaving = true;
-                        each.leave();
-                        return each;
-                    });
+            ask(each -> {
+                leaving = true;
+                each.leave();
+                return each;
+            });
         }
     }
 }

@@ -72,11 +72,10 @@ class CrossNodeChoiceIT {
         String share = Fresh.id();
         String filter = crew.topic + "/#";
         nodes.n1.admin().rule(share, "*", "\"strategy\":\"" + strategy + "\"");
-        places.forEach(
-                node ->
-                        crew.consumer(
-                                node.v5(),
-                                SubscribePacket.id(1).filter("$share/" + share + "/" + filter, 1)));
+        places.forEach(node ->
+                crew.consumer(
+                        node.v5(),
+                        SubscribePacket.id(1).filter("$share/" + share + "/" + filter, 1)));
         return crew.consumers();
     }
 
@@ -89,11 +88,10 @@ class CrossNodeChoiceIT {
     /** How many with that label each member got. */
     private List<Long> shares(String label) {
         return crew.consumers().stream()
-                .map(
-                        member ->
-                                member.texts().stream()
-                                        .filter(text -> text.startsWith(label + ":"))
-                                        .count())
+                .map(member ->
+                        member.texts().stream()
+                                .filter(text -> text.startsWith(label + ":"))
+                                .count())
                 .toList();
     }
 

@@ -102,10 +102,9 @@ class DrainIT {
             assertThat(device.farewells)
                     .isEqualTo(device.isV5 ? List.of(USE_ANOTHER_SERVER) : List.of());
             eventually()
-                    .untilAsserted(
-                            () ->
-                                    assertThat(device.received.stream().distinct())
-                                            .containsExactlyElementsOf(commands.sent()));
+                    .untilAsserted(() ->
+                            assertThat(device.received.stream().distinct())
+                                    .containsExactlyElementsOf(commands.sent()));
         }
         List<String> wills = new ArrayList<>();
         while (wills.size() < DEVICES) {
@@ -404,16 +403,15 @@ class DrainIT {
     void theLastReadyNodeIsNotDrainedEvenIfAllAreAskedAtOnce() {
         List<Cli> results =
                 Stream.of(n1, n2, n3)
-                        .map(
-                                node ->
-                                        CompletableFuture.supplyAsync(
-                                                () ->
-                                                        rotamq(
-                                                                node.admin(),
-                                                                "cluster drain --no-wait --delay 1h"
-                                                                        + " "
-                                                                        + node.name),
-                                                Thread::startVirtualThread))
+                        .map(node ->
+                                CompletableFuture.supplyAsync(
+                                        () ->
+                                                rotamq(
+                                                        node.admin(),
+                                                        "cluster drain --no-wait --delay 1h"
+                                                                + " "
+                                                                + node.name),
+                                        Thread::startVirtualThread))
                         .toList()
                         .stream()
                         .map(CompletableFuture::join)

@@ -148,10 +148,9 @@ class EtcdAndLinkTroubleIT {
         RawClient publisher = n1.v5();
         RawClient subscriber = n2.v5();
         subscriber.subscribe("old", 1);
-        eventually(
-                () ->
-                        assertThat(etcdctl.attempt("put", "ballast", "x".repeat(120_000)).output())
-                                .contains("database space exceeded"));
+        eventually(() ->
+                assertThat(etcdctl.attempt("put", "ballast", "x".repeat(120_000)).output())
+                        .contains("database space exceeded"));
 
         Received suback =
                 subscriber.trySubscribe(
@@ -324,11 +323,10 @@ class EtcdAndLinkTroubleIT {
 
     private void awaitLinked() {
         for (TestBroker each : brokers) {
-            eventually(
-                    () -> {
-                        assertThat(metric(each, "peers_reachable")).isEqualTo(brokers.size() - 1);
-                        assertThat(health(each)).startsWith("ready");
-                    });
+            eventually(() -> {
+                assertThat(metric(each, "peers_reachable")).isEqualTo(brokers.size() - 1);
+                assertThat(health(each)).startsWith("ready");
+            });
         }
     }
 
@@ -337,10 +335,9 @@ class EtcdAndLinkTroubleIT {
         worker.subscribe(GROUP, 1);
         worker.leave();
         try (Admin admin = observer.admin()) {
-            eventually(
-                    () ->
-                            assertThat(admin.group("pool", "jobs"))
-                                    .containsPattern("\"connected\" ?: ?false"));
+            eventually(() ->
+                    assertThat(admin.group("pool", "jobs"))
+                            .containsPattern("\"connected\" ?: ?false"));
         }
     }
 

@@ -91,14 +91,10 @@ class NetworkPartitionIT {
         later.publish(30);
         Stream<String> others = Stream.concat(outside.sent().stream(), later.sent().stream());
         List<String> all = Stream.concat(others, inside.sent().stream()).toList();
-        await().untilAsserted(
-                        () ->
-                                assertThat(Balance.missing(all, List.of(own, far, farther)))
-                                        .isEmpty());
-        await().untilAsserted(
-                        () ->
-                                assertThat(Balance.missing(later.sent(), List.of(consumer)))
-                                        .isEmpty());
+        await().untilAsserted(() ->
+                assertThat(Balance.missing(all, List.of(own, far, farther))).isEmpty());
+        await().untilAsserted(() ->
+                assertThat(Balance.missing(later.sent(), List.of(consumer))).isEmpty());
         assertThat(Stream.of(own, far, farther).mapToLong(each -> of("later", each)).sum())
                 .isEqualTo(30);
     }
@@ -114,11 +110,10 @@ class NetworkPartitionIT {
         AtomicBoolean going = new AtomicBoolean(true);
         List<CompletableFuture<Void>> running =
                 feeds.stream()
-                        .map(
-                                feed ->
-                                        CompletableFuture.runAsync(
-                                                () -> feed.publish(300, going::get),
-                                                Thread.ofPlatform().daemon()::start))
+                        .map(feed ->
+                                CompletableFuture.runAsync(
+                                        () -> feed.publish(300, going::get),
+                                        Thread.ofPlatform().daemon()::start))
                         .toList();
         try {
             part(List.of(nodes.n1), members);
@@ -211,17 +206,15 @@ class NetworkPartitionIT {
     private static void awaitService() {
         await().atMost(DETECTION)
                 .ignoreExceptions()
-                .until(
-                        () -> {
-                            for (BrokerNode node : nodes.all()) {
-                                try (RawClient client = node.open()) {
-                                    if (client.tryConnect(ConnectPacket.v5(Fresh.id())).code()
-                                            != 0) {
-                                        return false;
-                                    }
-                                }
+                .until(() -> {
+                    for (BrokerNode node : nodes.all()) {
+                        try (RawClient client = node.open()) {
+                            if (client.tryConnect(ConnectPacket.v5(Fresh.id())).code() != 0) {
+                                return false;
                             }
-                            return true;
-                        });
+                        }
+                    }
+                    return true;
+                });
     }
 }

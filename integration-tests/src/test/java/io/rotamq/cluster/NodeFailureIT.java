@@ -120,15 +120,13 @@ class NodeFailureIT {
             assertThat(load.feed.p99(after)).isLessThan(QUICK);
             // What the dead members had not acknowledged may be lost with their node.
             List<Consumer> all = Stream.concat(present.stream(), lost.stream()).toList();
-            await().untilAsserted(
-                            () ->
-                                    assertThat(Balance.missing(load.feed.sent(), all))
-                                            .hasSizeLessThanOrEqualTo(2 * 100));
-            await().untilAsserted(
-                            () ->
-                                    assertThat(Balance.missing(later(light.feed, known), present))
-                                            .as("QoS 0 published after it was noticed")
-                                            .isEmpty());
+            await().untilAsserted(() ->
+                    assertThat(Balance.missing(load.feed.sent(), all))
+                            .hasSizeLessThanOrEqualTo(2 * 100));
+            await().untilAsserted(() ->
+                    assertThat(Balance.missing(later(light.feed, known), present))
+                            .as("QoS 0 published after it was noticed")
+                            .isEmpty());
             present.forEach(each -> assertThat(each.hasEnded()).isFalse());
         }
     }
@@ -293,9 +291,7 @@ class NodeFailureIT {
         assertThat(back.connect(connect).sessionPresent()).isTrue();
         feed.publish(20);
         Consumer consumer = crew.take(back);
-        await().untilAsserted(
-                        () ->
-                                assertThat(Balance.missing(feed.sent(), List.of(consumer)))
-                                        .isEmpty());
+        await().untilAsserted(() ->
+                assertThat(Balance.missing(feed.sent(), List.of(consumer))).isEmpty());
     }
 }

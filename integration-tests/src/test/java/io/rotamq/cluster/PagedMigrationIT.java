@@ -62,17 +62,15 @@ class PagedMigrationIT {
             AtomicInteger published = new AtomicInteger(COUNT);
             RawClient publisher = nodes.n2.v5();
             CompletableFuture<Void> traffic =
-                    CompletableFuture.runAsync(
-                            () -> {
-                                while (published.get() < stopAt.get()) {
-                                    byte[] number =
-                                            ByteBuffer.allocate(Integer.BYTES)
-                                                    .putInt(published.getAndIncrement())
-                                                    .array();
-                                    publisher.publish(
-                                            PublishPacket.of("t", "").qos(1, 1).payload(number));
-                                }
-                            });
+                    CompletableFuture.runAsync(() -> {
+                        while (published.get() < stopAt.get()) {
+                            byte[] number =
+                                    ByteBuffer.allocate(Integer.BYTES)
+                                            .putInt(published.getAndIncrement())
+                                            .array();
+                            publisher.publish(PublishPacket.of("t", "").qos(1, 1).payload(number));
+                        }
+                    });
 
             RawClient resumed = resume(nodes.n1, "paused");
             stopAt.set(published.get() + LATER);

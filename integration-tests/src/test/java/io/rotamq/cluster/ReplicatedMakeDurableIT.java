@@ -44,14 +44,10 @@ class ReplicatedMakeDurableIT {
         nodes.awaitWhole();
         await().atMost(PATIENCE)
                 .ignoreExceptions()
-                .until(
-                        () ->
-                                nodes.all().stream()
-                                        .allMatch(
-                                                node ->
-                                                        node.cluster()
-                                                                .at("/replication/settled")
-                                                                .asBoolean()));
+                .until(() ->
+                        nodes.all().stream()
+                                .allMatch(node ->
+                                        node.cluster().at("/replication/settled").asBoolean()));
         rotamq(nodes.n2, "groups set --share=pool --key=topic");
         RawClient old = nodes.n2.client(ConnectPacket.v5("old").lasting(3_600));
         old.subscribe(GROUP, 1);
@@ -108,11 +104,10 @@ class ReplicatedMakeDurableIT {
         rotamq(nodes.n2, "clients delete --yes old");
         RawClient dying = explicitWorker(nodes.n3);
         assertThat(dying.receive(KEYS))
-                .allSatisfy(
-                        job ->
-                                assertThat(job.properties().users())
-                                        .extracting(Props.Pair::name)
-                                        .contains("rotamq-settle"));
+                .allSatisfy(job ->
+                        assertThat(job.properties().users())
+                                .extracting(Props.Pair::name)
+                                .contains("rotamq-settle"));
         dying.close();
         publish(nodes.n3, KEYS);
         nodes.n1.kill();

@@ -47,14 +47,10 @@ class ReplicatedNodeLossIT {
         nodes.awaitWhole();
         await().atMost(PATIENCE)
                 .ignoreExceptions()
-                .until(
-                        () ->
-                                nodes.all().stream()
-                                        .allMatch(
-                                                node ->
-                                                        node.cluster()
-                                                                .at("/replication/settled")
-                                                                .asBoolean(true)));
+                .until(() ->
+                        nodes.all().stream()
+                                .allMatch(node ->
+                                        node.cluster().at("/replication/settled").asBoolean(true)));
     }
 
     private static ConnectPacket persistent(String clientId) {
@@ -75,11 +71,9 @@ class ReplicatedNodeLossIT {
         RawClient publisher = node.v5();
         for (int first = from; first < to; first += 50) {
             List<String> window = texts(first, Math.min(to, first + 50));
-            window.forEach(
-                    text ->
-                            publisher.send(
-                                    PublishPacket.of(topic, text)
-                                            .qos(1, 1 + Integer.parseInt(text))));
+            window.forEach(text ->
+                    publisher.send(
+                            PublishPacket.of(topic, text).qos(1, 1 + Integer.parseInt(text))));
             window.forEach(_ -> assertThat(publisher.read(PATIENCE).code()).isZero());
         }
     }

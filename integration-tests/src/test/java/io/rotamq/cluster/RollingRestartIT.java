@@ -75,11 +75,9 @@ class RollingRestartIT {
         nodes.all().forEach(node -> node.awaitMembers(share, topic, 3));
         List<CompletableFuture<Void>> publishers =
                 IntStream.range(0, 3)
-                        .mapToObj(
-                                i ->
-                                        CompletableFuture.runAsync(
-                                                () -> publish(i),
-                                                Thread.ofPlatform().daemon()::start))
+                        .mapToObj(i ->
+                                CompletableFuture.runAsync(
+                                        () -> publish(i), Thread.ofPlatform().daemon()::start))
                         .toList();
         awaitAcknowledged(50);
         for (BrokerNode node : nodes.all()) {

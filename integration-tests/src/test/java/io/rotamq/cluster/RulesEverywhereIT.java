@@ -106,11 +106,10 @@ class RulesEverywhereIT {
         nodes.n2.etcd.hold(false);
         nodes.awaitWhole();
         await().atMost(PATIENCE)
-                .untilAsserted(
-                        () ->
-                                assertThat(nodes.n2.admin().rules())
-                                        .contains("least_inflight")
-                                        .doesNotContain("sticky"));
+                .untilAsserted(() ->
+                        assertThat(nodes.n2.admin().rules())
+                                .contains("least_inflight")
+                                .doesNotContain("sticky"));
         nodes.n1.admin().reset(share, "*");
     }
 }

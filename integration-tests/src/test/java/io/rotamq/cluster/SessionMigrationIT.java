@@ -148,11 +148,10 @@ class SessionMigrationIT {
         RawClient old = nodes.n1.client(lasting());
         PublishPacket packet = PublishPacket.of(crew.topic, "once").qos(2, 11);
         Consumer plain = crew.plain(nodes.n3);
-        await().until(
-                        () -> {
-                            publish(nodes.n1, crew.topic, List.of("first"), 1);
-                            return plain.count() > 0;
-                        });
+        await().until(() -> {
+            publish(nodes.n1, crew.topic, List.of("first"), 1);
+            return plain.count() > 0;
+        });
         int before = plain.count();
         old.send(packet);
         old.await(Type.PUBREC, 11);
@@ -176,11 +175,10 @@ class SessionMigrationIT {
                             .toList();
             CompletableFuture.allOf(
                             racing.stream()
-                                    .map(
-                                            each ->
-                                                    CompletableFuture.runAsync(
-                                                            () -> race(each),
-                                                            Thread.ofPlatform().daemon()::start))
+                                    .map(each ->
+                                            CompletableFuture.runAsync(
+                                                    () -> race(each),
+                                                    Thread.ofPlatform().daemon()::start))
                                     .toArray(CompletableFuture<?>[]::new))
                     .join();
             await().atMost(PATIENCE)

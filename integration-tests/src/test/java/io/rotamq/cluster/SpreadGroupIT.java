@@ -244,13 +244,11 @@ class SpreadGroupIT {
             long identifier = 100L + i;
             assertThat(members.get(i).taken())
                     .hasSize(2)
-                    .allSatisfy(
-                            each -> {
-                                assertThat(each.delivery().qos()).isEqualTo(qos);
-                                assertThat(each.delivery().identifiers())
-                                        .containsExactly(identifier);
-                                assertThat(each.delivery().retain()).isFalse();
-                            });
+                    .allSatisfy(each -> {
+                        assertThat(each.delivery().qos()).isEqualTo(qos);
+                        assertThat(each.delivery().identifiers()).containsExactly(identifier);
+                        assertThat(each.delivery().retain()).isFalse();
+                    });
         }
     }
 
@@ -301,11 +299,10 @@ class SpreadGroupIT {
         await().until(() -> leaver.count() > 20);
         String filter = crew.filter("g");
         int atUnsuback =
-                leaver.ask(
-                        client -> {
-                            client.unsubscribe(filter);
-                            return leaver.count();
-                        });
+                leaver.ask(client -> {
+                    client.unsubscribe(filter);
+                    return leaver.count();
+                });
         Consumer joiner = crew.member(nodes.n2, "g");
         Consumer guest = crew.member(nodes.n3, "g");
         await().until(() -> joiner.count() > 0 && guest.count() > 0);

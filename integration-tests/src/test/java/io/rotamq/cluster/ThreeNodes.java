@@ -59,10 +59,8 @@ public final class ThreeNodes extends TestCluster {
 
     /** Runs each on a thread of its own, and returns when all have. */
     static void atOnce(Stream<Runnable> actions) {
-        actions.map(
-                        action ->
-                                CompletableFuture.runAsync(
-                                        action, Thread.ofPlatform().daemon()::start))
+        actions.map(action ->
+                        CompletableFuture.runAsync(action, Thread.ofPlatform().daemon()::start))
                 .toList()
                 .forEach(CompletableFuture::join);
     }
@@ -83,16 +81,15 @@ public final class ThreeNodes extends TestCluster {
     void awaitWhole() {
         await().atMost(PATIENCE)
                 .ignoreExceptions()
-                .untilAsserted(
-                        () -> {
-                            for (BrokerNode from : all()) {
-                                for (BrokerNode to : all()) {
-                                    assertThat(from == to || from.reaches(to))
-                                            .as("%s reaches %s", from.name, to.name)
-                                            .isTrue();
-                                }
-                            }
-                        });
+                .untilAsserted(() -> {
+                    for (BrokerNode from : all()) {
+                        for (BrokerNode to : all()) {
+                            assertThat(from == to || from.reaches(to))
+                                    .as("%s reaches %s", from.name, to.name)
+                                    .isTrue();
+                        }
+                    }
+                });
     }
 
     /** Nothing goes between the node and the others, nor etcd, from now on. */

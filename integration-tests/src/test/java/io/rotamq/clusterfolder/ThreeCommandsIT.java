@@ -49,12 +49,8 @@ class ThreeCommandsIT {
         brokers.forEach(broker -> threads.execute(broker::stop));
         threads.close();
         assertThat(ProcessHandle.current().children())
-                .noneMatch(
-                        child ->
-                                child.info()
-                                        .commandLine()
-                                        .orElse("")
-                                        .contains(directory.toString()));
+                .noneMatch(child ->
+                        child.info().commandLine().orElse("").contains(directory.toString()));
     }
 
     @Test
@@ -90,14 +86,13 @@ class ThreeCommandsIT {
             "127.0.0.1:" + port(0, "admin")
         };
         await().atMost(Duration.ofMinutes(2))
-                .untilAsserted(
-                        () ->
-                                assertThat(Cli.run(token, status).out())
-                                        .containsPattern("state +serving")
-                                        .containsPattern("etcd leader +n[123]")
-                                        .contains(
-                                                "n1 serving, n2 serving, n3 serving",
-                                                "n1 in-sync, n2 in-sync, n3 in-sync"));
+                .untilAsserted(() ->
+                        assertThat(Cli.run(token, status).out())
+                                .containsPattern("state +serving")
+                                .containsPattern("etcd leader +n[123]")
+                                .contains(
+                                        "n1 serving, n2 serving, n3 serving",
+                                        "n1 in-sync, n2 in-sync, n3 in-sync"));
         awaitHealthOfFirst(file, "caught-up", "^(ready|degraded)");
         assertThat(Cli.run(status).status()).isNotZero();
         assertThat(Cli.run("status", "--admin", "127.0.0.1:" + port(0, "admin")).err())
@@ -143,10 +138,9 @@ class ThreeCommandsIT {
         try (HttpClient http = HttpClient.newBuilder().sslContext(tls).build()) {
             await().atMost(Duration.ofMinutes(2))
                     .ignoreExceptionsInstanceOf(IOException.class)
-                    .untilAsserted(
-                            () ->
-                                    assertThat(http.send(ready, BodyHandlers.ofString()).body())
-                                            .containsPattern(pattern));
+                    .untilAsserted(() ->
+                            assertThat(http.send(ready, BodyHandlers.ofString()).body())
+                                    .containsPattern(pattern));
         }
     }
 

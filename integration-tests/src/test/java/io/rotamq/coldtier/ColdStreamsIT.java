@@ -106,10 +106,9 @@ class ColdStreamsIT {
     }
 
     private void awaitSegments(int count) {
-        eventually(
-                () ->
-                        assertThat(admin.metric("rotamq_cold_segments{stream=\"eu-orders\"}"))
-                                .isEqualTo(count));
+        eventually(() ->
+                assertThat(admin.metric("rotamq_cold_segments{stream=\"eu-orders\"}"))
+                        .isEqualTo(count));
         eventually(() -> assertThat(admin.metric("rotamq_cold_pending_deletions")).isZero());
     }
 
@@ -186,12 +185,11 @@ class ColdStreamsIT {
         awaitSegments(14);
         assertThat(segmentFiles()).as("nothing of the stream that is not selected").hasSize(14);
         operator.streams("delete eu-orders --discard");
-        eventually(
-                () ->
-                        assertThat(archive.toFile().list())
-                                .singleElement()
-                                .asString()
-                                .startsWith(".rotamq-marker-"));
+        eventually(() ->
+                assertThat(archive.toFile().list())
+                        .singleElement()
+                        .asString()
+                        .startsWith(".rotamq-marker-"));
     }
 
     @Test
@@ -206,10 +204,8 @@ class ColdStreamsIT {
                         .code(0x80)
                         .user("rotamq-settle", "retry 1h"));
         publish("orders/good", 1, 2);
-        eventually(
-                () ->
-                        assertThat(groups("show eu-orders --json"))
-                                .containsPattern("\"parked\" *: *1"));
+        eventually(() ->
+                assertThat(groups("show eu-orders --json")).containsPattern("\"parked\" *: *1"));
         stop();
         Files.move(archive, directory.resolve("unmounted"));
         restart();
@@ -233,10 +229,9 @@ class ColdStreamsIT {
         Files.createDirectory(archive);
 
         publish("orders", 10, 20);
-        eventually(
-                () ->
-                        assertThat(admin.ready().text())
-                                .contains("degraded", "lacks this broker's marker"));
+        eventually(() ->
+                assertThat(admin.ready().text())
+                        .contains("degraded", "lacks this broker's marker"));
         Files.delete(archive);
         Files.move(volume, archive);
 

@@ -75,10 +75,9 @@ class ApiCommandsIT {
 
     @Test
     void showResourcesAndCheckTheRunningBroker() {
-        ApiBroker.eventually(
-                () ->
-                        assertThat(run("status"))
-                                .containsPattern("local +\\d+% +\\d+% of [\\d.]+ [MG]iB +- +\\S"));
+        ApiBroker.eventually(() ->
+                assertThat(run("status"))
+                        .containsPattern("local +\\d+% +\\d+% of [\\d.]+ [MG]iB +- +\\S"));
         assertThat(run("doctor")).containsPattern("ok +health +local: ready").contains("Errors: 0");
     }
 

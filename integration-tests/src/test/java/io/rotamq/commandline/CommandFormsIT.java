@@ -111,11 +111,10 @@ class CommandFormsIT {
                                 groups("show", share, "t").out(),
                                 groups("list").out(),
                                 Cli.run("config", "show", "--set", "log.level=" + share).err()))
-                .allSatisfy(
-                        text ->
-                                assertThat(text)
-                                        .containsIgnoringCase("a\\u001b[2J\\u009b\\u202e")
-                                        .doesNotContain("\u001b"));
+                .allSatisfy(text ->
+                        assertThat(text)
+                                .containsIgnoringCase("a\\u001b[2J\\u009b\\u202e")
+                                .doesNotContain("\u001b"));
         assertThat(new JsonMapper().readTree(json).path("share").asString()).isEqualTo(share);
     }
 

@@ -53,15 +53,14 @@ class ReachingABrokerIT {
                 new CommandContext(Map.of(), new PrintWriter(out), new PrintWriter(err), _ -> null);
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
             Future<Broker> broker =
-                    threads.submit(
-                            () ->
-                                    Broker.start(
-                                            configuration,
-                                            settings -> {
-                                                opening.complete(true);
-                                                mayOpen.join();
-                                                return RocksDbStore.open(settings);
-                                            }));
+                    threads.submit(() ->
+                            Broker.start(
+                                    configuration,
+                                    settings -> {
+                                        opening.complete(true);
+                                        mayOpen.join();
+                                        return RocksDbStore.open(settings);
+                                    }));
             try {
                 opening.get();
                 Future<Integer> status =

@@ -97,11 +97,10 @@ final class CommandSurface {
         Set<String> lines = new TreeSet<>();
         addFlags("", lines);
         UNLISTED.stream()
-                .filter(
-                        command ->
-                                Cli.run((command + " --help").split(" "))
-                                        .out()
-                                        .contains("rotamq " + command))
+                .filter(command ->
+                        Cli.run((command + " --help").split(" "))
+                                .out()
+                                .contains("rotamq " + command))
                 .forEach(command -> addFlags(command + " ", lines));
         return lines;
     }
@@ -125,11 +124,8 @@ final class CommandSurface {
     private static Stream<String> spellings(MatchResult flag) {
         String letter = flag.group(1);
         return Stream.of(flag.group(2).split(", "))
-                .flatMap(
-                        name ->
-                                letter == null
-                                        ? Stream.of(name)
-                                        : Stream.of(name, name + " " + letter));
+                .flatMap(name ->
+                        letter == null ? Stream.of(name) : Stream.of(name, name + " " + letter));
     }
 
     private static List<LoadedConfiguration.Line> defaults() throws ConfigurationException {

@@ -81,10 +81,8 @@ final class JobsSurface {
             probe.commands(Map.of("HOME", directory.toString()), CONTEXT_COMMANDS);
             probe.metrics("");
             probe.lines()
-                    .removeIf(
-                            line ->
-                                    line.matches(
-                                            "metric (?!rotamq_\\w*(failing|parked|backup)).*"));
+                    .removeIf(line ->
+                            line.matches("metric (?!rotamq_\\w*(failing|parked|backup)).*"));
             publisher.publish("pool/a", "job", 1);
             batch(process, directory.resolve("batch"), probe);
             return probe.lines();

@@ -82,10 +82,9 @@ class OlderPeersIT {
             node.start();
 
             eventually()
-                    .untilAsserted(
-                            () ->
-                                    assertThat(node.cluster().at("/peers/0/breaker").asString(""))
-                                            .isNotEmpty());
+                    .untilAsserted(() ->
+                            assertThat(node.cluster().at("/peers/0/breaker").asString(""))
+                                    .isNotEmpty());
             assertThat(node.admin().ready().text()).doesNotContain("too old");
         }
     }

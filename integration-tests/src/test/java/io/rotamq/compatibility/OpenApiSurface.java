@@ -47,9 +47,8 @@ final class OpenApiSurface {
         schema(name + " body $", resolve(operation.path("requestBody")).at(SCHEMA));
         operation
                 .path("responses")
-                .forEachEntry(
-                        (status, response) ->
-                                schema(name + " " + status + " $", resolve(response).at(SCHEMA)));
+                .forEachEntry((status, response) ->
+                        schema(name + " " + status + " $", resolve(response).at(SCHEMA)));
     }
 
     private void schema(String path, JsonNode reference) {

@@ -107,11 +107,10 @@ final class OperationsSurface {
                 new SampleRows(broker).fill();
                 probe.metrics("");
                 probe.lines()
-                        .removeIf(
-                                line ->
-                                        !line.matches(
-                                                "metric"
-                                                    + " rotamq_(bridge|delayed|stream_gate|access|certificate)_.*"));
+                        .removeIf(line ->
+                                !line.matches(
+                                        "metric"
+                                            + " rotamq_(bridge|delayed|stream_gate|access|certificate)_.*"));
                 probe.requests(REQUESTS);
                 probe.commands(COMMANDS);
                 return probe.lines();

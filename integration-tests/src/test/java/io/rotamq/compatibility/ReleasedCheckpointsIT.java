@@ -72,11 +72,10 @@ class ReleasedCheckpointsIT {
     private void assertWhole(JdbcStore store) {
         Gate<JdbcTransaction> gate =
                 Gate.ordered(store, Bootstrap.startAt(1))
-                        .build(
-                                (event, transaction) -> {
-                                    applied.add(event);
-                                    fencingTokens.add(transaction.fencingToken());
-                                });
+                        .build((event, transaction) -> {
+                            applied.add(event);
+                            fencingTokens.add(transaction.fencingToken());
+                        });
         DeviceKey stopped = new DeviceKey("stopped", 0);
         assertThat(store.stopped(10))
                 .extracting(Checkpoint::key, Checkpoint::stopReason)

@@ -97,13 +97,12 @@ final class RunnerSurface {
                                     + " "
                                     + new String(exchange.getRequestBody().readAllBytes(), UTF_8));
                     exchange.getRequestHeaders()
-                            .forEach(
-                                    (name, values) ->
-                                            parts.add(
-                                                    "header "
-                                                            + name.toLowerCase(Locale.ROOT)
-                                                            + "="
-                                                            + values.getFirst()));
+                            .forEach((name, values) ->
+                                    parts.add(
+                                            "header "
+                                                    + name.toLowerCase(Locale.ROOT)
+                                                    + "="
+                                                    + values.getFirst()));
                     exchange.sendResponseHeaders(204, -1);
                     seen.complete(parts);
                 });

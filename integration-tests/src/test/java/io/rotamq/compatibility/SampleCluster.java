@@ -72,10 +72,9 @@ final class SampleCluster extends TestCluster {
             cluster.running().forEach(ClusterNode::close);
             String endpoint = "--endpoints=" + cluster.etcd.endpoint();
             await().atMost(Duration.ofSeconds(60))
-                    .until(
-                            () ->
-                                    Programs.output(directory, "etcdctl", endpoint, "lease", "list")
-                                            .startsWith("found 0 leases"));
+                    .until(() ->
+                            Programs.output(directory, "etcdctl", endpoint, "lease", "list")
+                                    .startsWith("found 0 leases"));
             Programs.output(directory, "etcdctl", endpoint, "snapshot", "save", SNAPSHOT);
         }
         List<String> files = new ArrayList<>(List.of("users", "cold", SNAPSHOT));

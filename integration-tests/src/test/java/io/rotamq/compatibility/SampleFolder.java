@@ -95,11 +95,9 @@ final class SampleFolder extends TestCluster {
     @Override
     public void awaitSettled() {
         for (SampleBroker node : nodes) {
-            await().untilAsserted(
-                            () ->
-                                    assertThat(node.json("cluster status").toString())
-                                            .containsPattern(
-                                                    "(\"reachable\":true.*){2}\"settled\":true"));
+            await().untilAsserted(() ->
+                    assertThat(node.json("cluster status").toString())
+                            .containsPattern("(\"reachable\":true.*){2}\"settled\":true"));
         }
     }
 

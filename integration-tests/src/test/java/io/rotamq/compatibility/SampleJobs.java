@@ -94,10 +94,9 @@ final class SampleJobs {
 
     /** Holds however long after the recording. Consumes the jobs. */
     void assertParked() throws IOException {
-        await().untilAsserted(
-                        () ->
-                                assertThat(unfinished().findValuesAsString("state"))
-                                        .containsExactly("failing", "waiting", "waiting"));
+        await().untilAsserted(() ->
+                assertThat(unfinished().findValuesAsString("state"))
+                        .containsExactly("failing", "waiting", "waiting"));
         assertThat(unfinished()).allMatch(job -> job.required("parked").asBoolean());
         assertThat(option("parked", "retry-for")).isEqualTo("forever");
         JsonNode job = failingJob();

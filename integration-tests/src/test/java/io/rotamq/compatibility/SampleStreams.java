@@ -124,10 +124,8 @@ final class SampleStreams {
         RawClient billing = consumer("billing", "orders");
         assertThat(byDevice(billing.receive(DEVICES.size() * UNACKNOWLEDGED.size())))
                 .hasSameSizeAs(DEVICES)
-                .allSatisfy(
-                        (_, numbers) ->
-                                assertThat(numbers)
-                                        .containsExactlyInAnyOrderElementsOf(UNACKNOWLEDGED));
+                .allSatisfy((_, numbers) ->
+                        assertThat(numbers).containsExactlyInAnyOrderElementsOf(UNACKNOWLEDGED));
         assertReplay();
         publisher.publish("orders/a", "21" + PADDING, 1);
         assertThat(number(billing.receive())).as("the next, and no repeat").isEqualTo(21);
@@ -163,13 +161,9 @@ final class SampleStreams {
         List<Received> all = audit.receive(TOTAL);
         assertThat(byDevice(all))
                 .hasSameSizeAs(DEVICES)
-                .allSatisfy(
-                        (_, numbers) ->
-                                assertThat(numbers)
-                                        .isEqualTo(
-                                                IntStream.rangeClosed(1, PER_DEVICE)
-                                                        .boxed()
-                                                        .toList()));
+                .allSatisfy((_, numbers) ->
+                        assertThat(numbers)
+                                .isEqualTo(IntStream.rangeClosed(1, PER_DEVICE).boxed().toList()));
         for (Received each : all) {
             assertThat(each.text()).endsWith(PADDING);
             assertThat(each.properties().text(Property.CONTENT_TYPE)).isEqualTo("text/plain");

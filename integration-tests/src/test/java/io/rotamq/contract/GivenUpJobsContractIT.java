@@ -30,88 +30,79 @@ class GivenUpJobsContractIT extends GroupContract {
 
     @TestFactory
     List<DynamicTest> aDeadJobIsKeptWithoutSetupAndCanBeRedriven() {
-        return forAll(
-                group -> {
-                    group.createWithoutTopic();
-                    RawClient member = group.member(1, persistent());
-                    if (!group.type.isDurable()) {
-                        group.publish("bare");
-                        member.send(AckPacket.puback(member.delivery().packetId()).code(0x80));
-                    }
-                    group.publish("job");
+        return forAll(group -> {
+            group.createWithoutTopic();
+            RawClient member = group.member(1, persistent());
+            if (!group.type.isDurable()) {
+                group.publish("bare");
+                member.send(AckPacket.puback(member.delivery().packetId()).code(0x80));
+            }
+            group.publish("job");
 
-                    say(member, member.delivery(), "dead no such customer");
+            say(member, member.delivery(), "dead no such customer");
 
-                    group.assertStoredLetters("job rejected 1 no such customer");
-                    // Another node has listed the letter; this one may learn of it later.
-                    await().untilAsserted(
-                                    () ->
-                                            assertThat(
-                                                            group.view()
-                                                                    .at("/dead-letters/stream")
-                                                                    .asString())
-                                                    .isEqualTo("rotamq-dead-letters"));
-                    await().until(() -> group.view().at("/dead-letters/waiting").asLong(0) == 1);
-                    group.brokers.call(
-                            0,
-                            "POST",
-                            "/api/v1/group/dead-letters/redrive?share=" + group.name,
-                            Map.of("all", true));
-                    assertThat(member.receive().text()).isEqualTo("job");
-                    group.assertStoredLetters();
-                });
+            group.assertStoredLetters("job rejected 1 no such customer");
+            // Another node has listed the letter; this one may learn of it later.
+            await().untilAsserted(() ->
+                    assertThat(group.view().at("/dead-letters/stream").asString())
+                            .isEqualTo("rotamq-dead-letters"));
+            await().until(() -> group.view().at("/dead-letters/waiting").asLong(0) == 1);
+            group.brokers.call(
+                    0,
+                    "POST",
+                    "/api/v1/group/dead-letters/redrive?share=" + group.name,
+                    Map.of("all", true));
+            assertThat(member.receive().text()).isEqualTo("job");
+            group.assertStoredLetters();
+        });
     }
 
     @TestFactory
     List<DynamicTest> aRetryCountsAnAttemptAndAReturnDoesNot() {
-        return forAll(
-                group -> {
-                    group.createWithoutTopic("max-attempts", 2);
-                    RawClient member = group.member(1, persistent());
-                    describe(group, member);
-                    group.publish("job");
+        return forAll(group -> {
+            group.createWithoutTopic("max-attempts", 2);
+            RawClient member = group.member(1, persistent());
+            describe(group, member);
+            group.publish("job");
 
-                    List<String> attempts = new ArrayList<>();
-                    for (String result :
-                            List.of("return", "return 10ms", "retry 10ms", "return", "retry")) {
-                        Received job = member.delivery();
-                        attempts.add(
-                                properties(job)
-                                        .getOrDefault(
-                                                group.type.isDurable()
-                                                        ? "attempt"
-                                                        : "rotamq-attempt",
-                                                "1"));
-                        say(member, job, result);
-                    }
+            List<String> attempts = new ArrayList<>();
+            for (String result :
+                    List.of("return", "return 10ms", "retry 10ms", "return", "retry")) {
+                Received job = member.delivery();
+                attempts.add(
+                        properties(job)
+                                .getOrDefault(
+                                        group.type.isDurable() ? "attempt" : "rotamq-attempt",
+                                        "1"));
+                say(member, job, result);
+            }
 
-                    group.assertStoredLetters("job rejected 2");
-                    assertThat(attempts).containsExactly("1", "1", "1", "2", "2");
-                });
+            group.assertStoredLetters("job rejected 2");
+            assertThat(attempts).containsExactly("1", "1", "1", "2", "2");
+        });
     }
 
     @TestFactory
     List<DynamicTest> aDisconnectCanReturnAllJobsWithoutCost() {
-        return forAll(
-                group -> {
-                    group.createWithoutTopic("max-attempts", 1);
-                    ConnectPacket connect = persistent();
-                    RawClient member = group.member(1, connect);
-                    group.publish("a", "b");
+        return forAll(group -> {
+            group.createWithoutTopic("max-attempts", 1);
+            ConnectPacket connect = persistent();
+            RawClient member = group.member(1, connect);
+            group.publish("a", "b");
 
-                    for (int i = 0; i < 3; i++) {
-                        member.delivery();
-                        member.delivery();
-                        member.send(AckPacket.disconnect().user("rotamq-settle", "return"));
-                        member.expectClosed();
-                        member = group.client(1, connect);
-                    }
+            for (int i = 0; i < 3; i++) {
+                member.delivery();
+                member.delivery();
+                member.send(AckPacket.disconnect().user("rotamq-settle", "return"));
+                member.expectClosed();
+                member = group.client(1, connect);
+            }
 
-                    assertThat(member.receive(2))
-                            .extracting(Received::text)
-                            .containsExactlyInAnyOrder("a", "b");
-                    group.assertStoredLetters();
-                });
+            assertThat(member.receive(2))
+                    .extracting(Received::text)
+                    .containsExactlyInAnyOrder("a", "b");
+            group.assertStoredLetters();
+        });
     }
 
     @TestFactory
@@ -152,65 +143,62 @@ class GivenUpJobsContractIT extends GroupContract {
 
     @TestFactory
     List<DynamicTest> subackDescribesTheGroupOnRequest() {
-        return forAll(
-                group -> {
-                    group.createWithoutTopic("max-attempts", 7);
+        return forAll(group -> {
+            group.createWithoutTopic("max-attempts", 7);
 
-                    Map<String, String> described = describe(group, group.client(1, persistent()));
+            Map<String, String> described = describe(group, group.client(1, persistent()));
 
-                    assertThat(described)
-                            .containsEntry("rotamq-results", "dead retry return")
-                            .containsEntry(
-                                    "group-kind", group.type.isDurable() ? "durable" : "plain")
-                            .containsEntry("group-type", group.type.strategy())
-                            .containsEntry("group-max-attempts", "7");
-                    assertThat(described.get("group-affinity"))
-                            .isEqualTo(
-                                    switch (group.type) {
-                                        case DURABLE_KEY_SHARED -> "hash";
-                                        case DURABLE_NO_AFFINITY -> "none";
-                                        default -> null;
-                                    });
-                    assertThat(described.get("group-order"))
-                            .matches(
-                                    group.type.isKeyShared()
-                                            ? "key"
-                                            : group.type.letsOthersOvertake()
-                                                    ? "none"
-                                                    : "all|partition|topic|publisher");
-                });
+            assertThat(described)
+                    .containsEntry("rotamq-results", "dead retry return")
+                    .containsEntry("group-kind", group.type.isDurable() ? "durable" : "plain")
+                    .containsEntry("group-type", group.type.strategy())
+                    .containsEntry("group-max-attempts", "7");
+            assertThat(described.get("group-affinity"))
+                    .isEqualTo(
+                            switch (group.type) {
+                                case DURABLE_KEY_SHARED -> "hash";
+                                case DURABLE_NO_AFFINITY -> "none";
+                                default -> null;
+                            });
+            assertThat(described.get("group-order"))
+                    .matches(
+                            group.type.isKeyShared()
+                                    ? "key"
+                                    : group.type.letsOthersOvertake()
+                                            ? "none"
+                                            : "all|partition|topic|publisher");
+        });
     }
 
     @TestFactory
     List<DynamicTest> onlyTheJobThatKillsAConcurrentWorkerIsGivenUp() {
-        return forAll(
-                group -> {
-                    group.createWithoutTopic("max-attempts", 3, "max-retry-delay", "10ms");
-                    ConnectPacket connect = persistent().with(Property.RECEIVE_MAXIMUM, 4);
-                    RawClient member = group.member(1, connect);
-                    List<String> all = new ArrayList<>(jobs("good", 7));
-                    all.add(2, "bad");
-                    group.publish(all);
+        return forAll(group -> {
+            group.createWithoutTopic("max-attempts", 3, "max-retry-delay", "10ms");
+            ConnectPacket connect = persistent().with(Property.RECEIVE_MAXIMUM, 4);
+            RawClient member = group.member(1, connect);
+            List<String> all = new ArrayList<>(jobs("good", 7));
+            all.add(2, "bad");
+            group.publish(all);
 
-                    List<String> done = new ArrayList<>();
-                    await().until(() -> group.view().path("in-flight").asInt() == 4);
-                    long end = System.nanoTime() + Duration.ofMinutes(2).toNanos();
-                    while (System.nanoTime() - end < 0 && !isFinished(group)) {
-                        // The bad job kills the worker before any job beside it has ended.
-                        List<Received> running = takeAll(member);
-                        if (running.stream().anyMatch(job -> job.text().equals("bad"))) {
-                            member.ping(); // the broker has read the earlier acknowledgements
-                            member.reset();
-                            member = group.client(1, connect);
-                        } else {
-                            running.forEach(member::acknowledge);
-                            running.forEach(job -> done.add(job.text()));
-                        }
-                    }
+            List<String> done = new ArrayList<>();
+            await().until(() -> group.view().path("in-flight").asInt() == 4);
+            long end = System.nanoTime() + Duration.ofMinutes(2).toNanos();
+            while (System.nanoTime() - end < 0 && !isFinished(group)) {
+                // The bad job kills the worker before any job beside it has ended.
+                List<Received> running = takeAll(member);
+                if (running.stream().anyMatch(job -> job.text().equals("bad"))) {
+                    member.ping(); // the broker has read the earlier acknowledgements
+                    member.reset();
+                    member = group.client(1, connect);
+                } else {
+                    running.forEach(member::acknowledge);
+                    running.forEach(job -> done.add(job.text()));
+                }
+            }
 
-                    group.assertStoredLetters("bad disconnected 3 " + ErrorText.CONNECTION_LOST);
-                    assertThat(done).containsExactlyInAnyOrderElementsOf(jobs("good", 7));
-                });
+            group.assertStoredLetters("bad disconnected 3 " + ErrorText.CONNECTION_LOST);
+            assertThat(done).containsExactlyInAnyOrderElementsOf(jobs("good", 7));
+        });
     }
 
     private static boolean isFinished(TestGroup group) {
@@ -239,16 +227,15 @@ class GivenUpJobsContractIT extends GroupContract {
 
                     group.publish("job");
 
-                    await().untilAsserted(
-                                    () ->
-                                            assertThat(ownEvents(group, trace))
-                                                    .last()
-                                                    .asString()
-                                                    .startsWith(
-                                                            group.name
-                                                                    + "/job is a dead letter of "
-                                                                    + group.subscription()
-                                                                    + " (rejected by "));
+                    await().untilAsserted(() ->
+                            assertThat(ownEvents(group, trace))
+                                    .last()
+                                    .asString()
+                                    .startsWith(
+                                            group.name
+                                                    + "/job is a dead letter of "
+                                                    + group.subscription()
+                                                    + " (rejected by "));
                     group.brokers.call(0, "DELETE", trace, null);
                 });
     }

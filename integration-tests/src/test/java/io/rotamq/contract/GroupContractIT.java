@@ -42,27 +42,24 @@ class GroupContractIT extends GroupContract {
 
     @TestFactory
     List<DynamicTest> timeBehindEarlierJobsDoesNotCountTowardsTheTimeout() {
-        return forTimed(
-                group -> {
-                    group.create("ack-timeout", "3s", "max-attempts", 1);
-                    group.watchDeadLetters();
-                    Worker worker =
-                            group.worker(
-                                    _ -> {
-                                        Await.elapsed(Duration.ofMillis(100));
-                                        return ACKNOWLEDGE;
-                                    });
+        return forTimed(group -> {
+            group.create("ack-timeout", "3s", "max-attempts", 1);
+            group.watchDeadLetters();
+            Worker worker =
+                    group.worker(_ -> {
+                        Await.elapsed(Duration.ofMillis(100));
+                        return ACKNOWLEDGE;
+                    });
 
-                    group.publish(jobs("job", 100));
+            group.publish(jobs("job", 100));
 
-                    for (int done : List.of(25, 50, 75, 100)) {
-                        await().until(() -> worker.done().size(), count -> count >= done);
-                    }
-                    group.assertDeadLetters();
-                    assertThat(worker.delivered())
-                            .containsExactlyInAnyOrderElementsOf(jobs("job", 100));
-                    assertThat(worker.connections()).isOne();
-                });
+            for (int done : List.of(25, 50, 75, 100)) {
+                await().until(() -> worker.done().size(), count -> count >= done);
+            }
+            group.assertDeadLetters();
+            assertThat(worker.delivered()).containsExactlyInAnyOrderElementsOf(jobs("job", 100));
+            assertThat(worker.connections()).isOne();
+        });
     }
 
     @TestFactory
@@ -115,10 +112,8 @@ class GroupContractIT extends GroupContract {
                     member.acknowledge(job);
 
                     group.assertDeadLetters();
-                    await().untilAsserted(
-                                    () ->
-                                            assertThat(group.view().path("acknowledged").asLong())
-                                                    .isOne());
+                    await().untilAsserted(() ->
+                            assertThat(group.view().path("acknowledged").asLong()).isOne());
                 });
     }
 
@@ -210,26 +205,24 @@ class GroupContractIT extends GroupContract {
 
     @TestFactory
     List<DynamicTest> maxInflightBoundsAMemberBelowAndAboveTheSessionsLimitUpToItsReceiveMaximum() {
-        return forAll(
-                group -> {
-                    group.create("max-inflight", 3);
-                    RawClient member =
-                            group.member(1, persistent().with(Property.RECEIVE_MAXIMUM, 160));
-                    group.publish(jobs("job", 200));
-                    List<Received> held = takeExactly(member, 3);
-                    member.acknowledge(held.removeFirst());
-                    held.addAll(takeExactly(member, 1));
+        return forAll(group -> {
+            group.create("max-inflight", 3);
+            RawClient member = group.member(1, persistent().with(Property.RECEIVE_MAXIMUM, 160));
+            group.publish(jobs("job", 200));
+            List<Received> held = takeExactly(member, 3);
+            member.acknowledge(held.removeFirst());
+            held.addAll(takeExactly(member, 1));
 
-                    group.change("max-inflight", 150);
-                    held.addAll(takeExactly(member, 147));
+            group.change("max-inflight", 150);
+            held.addAll(takeExactly(member, 147));
 
-                    group.change("max-inflight", 1_000);
-                    held.addAll(takeExactly(member, 10));
+            group.change("max-inflight", 1_000);
+            held.addAll(takeExactly(member, 10));
 
-                    held.forEach(member::acknowledge);
-                    member.receive(39);
-                    group.awaitFinished();
-                });
+            held.forEach(member::acknowledge);
+            member.receive(39);
+            group.awaitFinished();
+        });
     }
 
     private static List<Received> takeExactly(RawClient member, int count) {
@@ -243,37 +236,35 @@ class GroupContractIT extends GroupContract {
 
     @TestFactory
     List<DynamicTest> aRejectionDiscardsOrRetriesOrDeadLetters() {
-        return forAll(
-                group -> {
-                    group.create("max-attempts", 3, "on-reject", "discard");
-                    group.watchDeadLetters();
-                    Worker worker = group.worker(job -> job.equals("good") ? ACKNOWLEDGE : REJECT);
-                    group.publish("discarded", "good");
-                    await().until(() -> worker.done().size() == 1);
-                    group.assertDeadLetters();
+        return forAll(group -> {
+            group.create("max-attempts", 3, "on-reject", "discard");
+            group.watchDeadLetters();
+            Worker worker = group.worker(job -> job.equals("good") ? ACKNOWLEDGE : REJECT);
+            group.publish("discarded", "good");
+            await().until(() -> worker.done().size() == 1);
+            group.assertDeadLetters();
 
-                    group.change("on-reject", "redeliver");
-                    group.publish("retried", "good");
-                    group.assertDeadLetters("retried rejected 3");
+            group.change("on-reject", "redeliver");
+            group.publish("retried", "good");
+            group.assertDeadLetters("retried rejected 3");
 
-                    group.change("on-reject", "dead_letter");
-                    group.publish("dead", "good");
-                    group.assertDeadLetters("dead rejected 1");
+            group.change("on-reject", "dead_letter");
+            group.publish("dead", "good");
+            group.assertDeadLetters("dead rejected 1");
 
-                    await().untilAsserted(
-                                    () ->
-                                            assertThat(worker.delivered())
-                                                    .containsExactlyInAnyOrder(
-                                                            "discarded",
-                                                            "retried",
-                                                            "retried",
-                                                            "retried",
-                                                            "dead",
-                                                            "good",
-                                                            "good",
-                                                            "good"));
-                    assertThat(worker.connections()).isOne();
-                });
+            await().untilAsserted(() ->
+                    assertThat(worker.delivered())
+                            .containsExactlyInAnyOrder(
+                                    "discarded",
+                                    "retried",
+                                    "retried",
+                                    "retried",
+                                    "dead",
+                                    "good",
+                                    "good",
+                                    "good"));
+            assertThat(worker.connections()).isOne();
+        });
     }
 
     @TestFactory
@@ -298,62 +289,60 @@ class GroupContractIT extends GroupContract {
 
     @TestFactory
     List<DynamicTest> aPauseKeepsNewJobsAndLetsRunningOnesFinish() {
-        return forAll(
-                group -> {
-                    group.create();
-                    RawClient member = group.member(1, persistent());
-                    group.publish("running");
-                    Received running = member.delivery();
+        return forAll(group -> {
+            group.create();
+            RawClient member = group.member(1, persistent());
+            group.publish("running");
+            Received running = member.delivery();
 
-                    group.paused(true);
-                    group.publish(jobs("job", 5));
-                    member.acknowledge(running);
+            group.paused(true);
+            group.publish(jobs("job", 5));
+            member.acknowledge(running);
 
-                    Await.silence(QUIET, member);
-                    await().until(() -> group.view().at("/waiting/messages").asLong() == 5);
-                    group.paused(false);
-                    assertThat(member.receive(5))
-                            .extracting(Received::text)
-                            .containsExactlyInAnyOrderElementsOf(jobs("job", 5));
-                    group.awaitFinished();
-                });
+            Await.silence(QUIET, member);
+            await().until(() -> group.view().at("/waiting/messages").asLong() == 5);
+            group.paused(false);
+            assertThat(member.receive(5))
+                    .extracting(Received::text)
+                    .containsExactlyInAnyOrderElementsOf(jobs("job", 5));
+            group.awaitFinished();
+        });
     }
 
     @TestFactory
     List<DynamicTest> aChangeKeepsTheOptionsThatItDoesNotName() {
-        return forAll(
-                group -> {
-                    group.create(
-                            "ack-timeout",
+        return forAll(group -> {
+            group.create(
+                    "ack-timeout",
+                    "30s",
+                    "max-attempts",
+                    5,
+                    "on-reject",
+                    "redeliver",
+                    "max-inflight",
+                    7);
+            group.member(1, persistent());
+
+            group.change("max-attempts", 9);
+
+            JsonNode options = group.view().path("settings");
+            assertThat(
+                            Stream.of(
+                                            "strategy",
+                                            "ack-timeout",
+                                            "max-attempts",
+                                            "on-reject",
+                                            "max-inflight",
+                                            "dead-letter-topic")
+                                    .map(key -> options.path(key).asString()))
+                    .containsExactly(
+                            group.type.strategy(),
                             "30s",
-                            "max-attempts",
-                            5,
-                            "on-reject",
+                            "9",
                             "redeliver",
-                            "max-inflight",
-                            7);
-                    group.member(1, persistent());
-
-                    group.change("max-attempts", 9);
-
-                    JsonNode options = group.view().path("settings");
-                    assertThat(
-                                    Stream.of(
-                                                    "strategy",
-                                                    "ack-timeout",
-                                                    "max-attempts",
-                                                    "on-reject",
-                                                    "max-inflight",
-                                                    "dead-letter-topic")
-                                            .map(key -> options.path(key).asString()))
-                            .containsExactly(
-                                    group.type.strategy(),
-                                    "30s",
-                                    "9",
-                                    "redeliver",
-                                    "7",
-                                    "dead/" + group.name);
-                });
+                            "7",
+                            "dead/" + group.name);
+        });
     }
 
     @TestFactory
@@ -371,28 +360,22 @@ class GroupContractIT extends GroupContract {
                     int useful =
                             group.type.isKeyShared() ? 3 : group.type.letsOthersOvertake() ? 5 : 1;
 
-                    await().untilAsserted(
-                                    () -> {
-                                        JsonNode view = group.view();
-                                        assertThat(view.path("in-flight").asInt())
-                                                .as("%s", view)
-                                                .isOne();
-                                        assertThat(view.at("/scale/useful-workers").asInt())
-                                                .as("%s", view)
-                                                .isEqualTo(useful);
-                                        assertThat(view.at("/scale/job-seconds").asDouble(0))
-                                                .as("%s", view)
-                                                .isGreaterThan(0.2);
-                                        assertThat(view.at("/scale/oldest-job-seconds").asDouble(0))
-                                                .as("%s", view)
-                                                .isGreaterThan(1);
-                                        assertThat(
-                                                        view.at(
-                                                                        "/members/0/longest-running-seconds")
-                                                                .asDouble(0))
-                                                .as("%s", view)
-                                                .isGreaterThan(1);
-                                    });
+                    await().untilAsserted(() -> {
+                        JsonNode view = group.view();
+                        assertThat(view.path("in-flight").asInt()).as("%s", view).isOne();
+                        assertThat(view.at("/scale/useful-workers").asInt())
+                                .as("%s", view)
+                                .isEqualTo(useful);
+                        assertThat(view.at("/scale/job-seconds").asDouble(0))
+                                .as("%s", view)
+                                .isGreaterThan(0.2);
+                        assertThat(view.at("/scale/oldest-job-seconds").asDouble(0))
+                                .as("%s", view)
+                                .isGreaterThan(1);
+                        assertThat(view.at("/members/0/longest-running-seconds").asDouble(0))
+                                .as("%s", view)
+                                .isGreaterThan(1);
+                    });
                 });
     }
 
@@ -406,23 +389,17 @@ class GroupContractIT extends GroupContract {
                     group.publish(jobs("job", 3));
                     takeExactly(active, 3);
                     RawClient standby = group.member(2, persistent());
-                    await().untilAsserted(
-                                    () ->
-                                            assertThat(
-                                                            group.view()
-                                                                    .path("members")
-                                                                    .valueStream()
-                                                                    .map(
-                                                                            each ->
-                                                                                    each.path(
-                                                                                                            "state")
-                                                                                                    .asString()
-                                                                                            + " "
-                                                                                            + each.path(
-                                                                                                            "in-flight")
-                                                                                                    .asInt()))
-                                                    .containsExactlyInAnyOrder(
-                                                            "active 3", "standby 0"));
+                    await().untilAsserted(() ->
+                            assertThat(
+                                            group.view()
+                                                    .path("members")
+                                                    .valueStream()
+                                                    .map(each ->
+                                                            each.path("state").asString()
+                                                                    + " "
+                                                                    + each.path("in-flight")
+                                                                            .asInt()))
+                                    .containsExactlyInAnyOrder("active 3", "standby 0"));
 
                     active.reset();
 
@@ -434,18 +411,17 @@ class GroupContractIT extends GroupContract {
 
     @TestFactory
     List<DynamicTest> aTraceShowsEveryStepOfARetriedJob() {
-        return forAll(
-                group -> {
-                    group.create("on-reject", "redeliver");
-                    AtomicInteger attempts = new AtomicInteger();
-                    group.worker(_ -> attempts.incrementAndGet() == 1 ? REJECT : ACKNOWLEDGE);
-                    TRACES.acquireUninterruptibly();
-                    try {
-                        assertRetryIsTraced(group);
-                    } finally {
-                        TRACES.release();
-                    }
-                });
+        return forAll(group -> {
+            group.create("on-reject", "redeliver");
+            AtomicInteger attempts = new AtomicInteger();
+            group.worker(_ -> attempts.incrementAndGet() == 1 ? REJECT : ACKNOWLEDGE);
+            TRACES.acquireUninterruptibly();
+            try {
+                assertRetryIsTraced(group);
+            } finally {
+                TRACES.release();
+            }
+        });
     }
 
     private static void assertRetryIsTraced(TestGroup group) {
@@ -461,17 +437,16 @@ class GroupContractIT extends GroupContract {
                                 .asString();
         try {
             group.publish("job");
-            await().untilAsserted(
-                            () ->
-                                    assertThat(steps(group.brokers.call(0, "GET", trace, null)))
-                                            .containsExactlyInAnyOrder(
-                                                    "choose " + group.type.strategy(),
-                                                    "send",
-                                                    "ack unspecified_error",
-                                                    "return rejected",
-                                                    "choose " + group.type.strategy(),
-                                                    "send redispatch",
-                                                    "ack success"));
+            await().untilAsserted(() ->
+                    assertThat(steps(group.brokers.call(0, "GET", trace, null)))
+                            .containsExactlyInAnyOrder(
+                                    "choose " + group.type.strategy(),
+                                    "send",
+                                    "ack unspecified_error",
+                                    "return rejected",
+                                    "choose " + group.type.strategy(),
+                                    "send redispatch",
+                                    "ack success"));
         } finally {
             group.brokers.call(0, "DELETE", trace, null);
         }
@@ -481,19 +456,15 @@ class GroupContractIT extends GroupContract {
     private static List<String> steps(JsonNode trace) {
         return trace.path("events")
                 .valueStream()
-                .filter(
-                        event ->
-                                event.path("type")
-                                        .asString()
-                                        .matches("choose|send|ack|return|drop"))
-                .map(
-                        event ->
-                                (event.path("type").asString()
-                                                + " "
-                                                + event.path("strategy").asString("")
-                                                + event.path("copy").asString("")
-                                                + event.path("reason").asString(""))
-                                        .strip())
+                .filter(event ->
+                        event.path("type").asString().matches("choose|send|ack|return|drop"))
+                .map(event ->
+                        (event.path("type").asString()
+                                        + " "
+                                        + event.path("strategy").asString("")
+                                        + event.path("copy").asString("")
+                                        + event.path("reason").asString(""))
+                                .strip())
                 .toList();
     }
 }

@@ -45,36 +45,33 @@ class GroupRestartContractIT {
         Stream.of(GroupType.values())
                 .filter(type -> type.isInThisRun(brokers))
                 .forEach(type -> groups.put(new TestGroup(brokers, type), persistent()));
-        groups.forEach(
-                (group, connect) -> {
-                    group.create("max-attempts", 1);
-                    RawClient member = group.member(0, connect);
-                    group.publish("running");
-                    member.delivery();
-                });
+        groups.forEach((group, connect) -> {
+            group.create("max-attempts", 1);
+            RawClient member = group.member(0, connect);
+            group.publish("running");
+            member.delivery();
+        });
 
         brokers.restart();
 
-        groups.forEach(
-                (group, connect) -> {
-                    group.watchDeadLetters();
-                    assertThat(group.member(0, connect).receive().text())
-                            .as("%s", group)
-                            .isEqualTo("running");
-                    group.assertDeadLetters();
-                    group.paused(true);
-                    group.publish("waiting");
-                });
+        groups.forEach((group, connect) -> {
+            group.watchDeadLetters();
+            assertThat(group.member(0, connect).receive().text())
+                    .as("%s", group)
+                    .isEqualTo("running");
+            group.assertDeadLetters();
+            group.paused(true);
+            group.publish("waiting");
+        });
 
         brokers.restart();
 
-        groups.forEach(
-                (group, connect) -> {
-                    RawClient member = group.member(0, connect);
-                    Await.silence(Duration.ofMillis(100), member);
-                    group.paused(false);
-                    assertThat(member.receive().text()).as("%s", group).isEqualTo("waiting");
-                });
+        groups.forEach((group, connect) -> {
+            RawClient member = group.member(0, connect);
+            Await.silence(Duration.ofMillis(100), member);
+            group.paused(false);
+            assertThat(member.receive().text()).as("%s", group).isEqualTo("waiting");
+        });
     }
 
     @Test

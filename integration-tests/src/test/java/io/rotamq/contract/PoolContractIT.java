@@ -64,11 +64,10 @@ class PoolContractIT extends GroupContract {
                     group.publish(jobs("new", 50));
                     Worker worker = group.worker(_ -> ACKNOWLEDGE);
 
-                    await().untilAsserted(
-                                    () ->
-                                            assertThat(worker.done())
-                                                    .containsAll(jobs("old", 50))
-                                                    .containsAll(jobs("new", 50)));
+                    await().untilAsserted(() ->
+                            assertThat(worker.done())
+                                    .containsAll(jobs("old", 50))
+                                    .containsAll(jobs("new", 50)));
                     assertThat(group.view().path("durable").asBoolean()).isTrue();
                 });
     }

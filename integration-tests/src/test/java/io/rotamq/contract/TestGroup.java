@@ -104,11 +104,10 @@ final class TestGroup implements AutoCloseable {
         String declared = type.isDurable() ? "/api/v1/streams/" + name : "/api/v1/sharing/rules";
         for (int i = 0; i < brokers.size(); i++) {
             int node = i;
-            await().until(
-                            () ->
-                                    brokers.send(node, "GET", declared, null)
-                                            .body()
-                                            .contains("\"" + name + "/#\""));
+            await().until(() ->
+                    brokers.send(node, "GET", declared, null)
+                            .body()
+                            .contains("\"" + name + "/#\""));
         }
     }
 
@@ -165,27 +164,21 @@ final class TestGroup implements AutoCloseable {
     private void awaitOnEveryNode(String path, Predicate<JsonNode> condition) {
         for (int i = 0; i < brokers.size(); i++) {
             int node = i;
-            await().untilAsserted(
-                            () -> {
-                                JsonNode view = brokers.call(node, "GET", path, null);
-                                assertThat(condition.test(view))
-                                        .as("node %s shows %s", node, view)
-                                        .isTrue();
-                            });
+            await().untilAsserted(() -> {
+                JsonNode view = brokers.call(node, "GET", path, null);
+                assertThat(condition.test(view)).as("node %s shows %s", node, view).isTrue();
+            });
         }
     }
 
     /** Waits until nothing is queued, delayed or in flight. */
     void awaitFinished() {
-        await().untilAsserted(
-                        () -> {
-                            JsonNode view = view();
-                            assertThat(
-                                            view.at("/waiting/messages").asLong()
-                                                    + view.path("in-flight").asLong())
-                                    .as("unfinished jobs of %s", view)
-                                    .isZero();
-                        });
+        await().untilAsserted(() -> {
+            JsonNode view = view();
+            assertThat(view.at("/waiting/messages").asLong() + view.path("in-flight").asLong())
+                    .as("unfinished jobs of %s", view)
+                    .isZero();
+        });
     }
 
     /** An MQTT 5 client with a persistent session, which keeps a plain group alive. */
@@ -253,10 +246,9 @@ final class TestGroup implements AutoCloseable {
                 view ->
                         view.path("members")
                                 .valueStream()
-                                .anyMatch(
-                                        member ->
-                                                member.path("client-id").asString().equals(clientId)
-                                                        && member.path("connected").asBoolean()));
+                                .anyMatch(member ->
+                                        member.path("client-id").asString().equals(clientId)
+                                                && member.path("connected").asBoolean()));
     }
 
     Worker worker(Function<String, Worker.Answer> handler) {
@@ -351,12 +343,11 @@ final class TestGroup implements AutoCloseable {
         return read(2, "/api/v1/group/dead-letters?share=" + name)
                 .path("items")
                 .valueStream()
-                .map(
-                        each ->
-                                Stream.of("payload", "reason", "attempts", "detail")
-                                        .map(key -> each.path(key).asString())
-                                        .collect(Collectors.joining(" "))
-                                        .strip())
+                .map(each ->
+                        Stream.of("payload", "reason", "attempts", "detail")
+                                .map(key -> each.path(key).asString())
+                                .collect(Collectors.joining(" "))
+                                .strip())
                 .toList();
     }
 

@@ -44,18 +44,17 @@ class BridgeDashboardIT {
 
     /** A bridge to a broker that keeps a session for an hour, and is full for good. */
     private static String refusing(ScriptedBroker cloud) {
-        cloud.serve(
-                peer -> {
-                    peer.connAck("1100000E10");
-                    while (true) {
-                        ScriptedBroker.Frame frame = peer.read();
-                        if (frame.type() == ScriptedBroker.PUBLISH) {
-                            peer.acknowledge(frame, 0x97);
-                        } else {
-                            peer.grant(frame);
-                        }
-                    }
-                });
+        cloud.serve(peer -> {
+            peer.connAck("1100000E10");
+            while (true) {
+                ScriptedBroker.Frame frame = peer.read();
+                if (frame.type() == ScriptedBroker.PUBLISH) {
+                    peer.acknowledge(frame, 0x97);
+                } else {
+                    peer.grant(frame);
+                }
+            }
+        });
         return "\n  - {name: hub, addresses: '127.0.0.1:%d', topics: [{pattern: alarm, direction: both}]}"
                 .formatted(cloud.port());
     }

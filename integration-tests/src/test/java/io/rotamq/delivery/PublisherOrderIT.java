@@ -58,22 +58,20 @@ class PublisherOrderIT extends BrokerFixture {
             subscriber
                     .inbox()
                     .await(devices * each)
-                    .forEach(
-                            got -> {
-                                String text = got.payload();
-                                streams.computeIfAbsent(
-                                                got.topic() + " " + text.charAt(0),
-                                                key -> new ArrayList<>())
-                                        .add(Integer.valueOf(text.substring(2)));
-                            });
+                    .forEach(got -> {
+                        String text = got.payload();
+                        streams.computeIfAbsent(
+                                        got.topic() + " " + text.charAt(0),
+                                        key -> new ArrayList<>())
+                                .add(Integer.valueOf(text.substring(2)));
+                    });
             assertThat(streams).hasSize(3 * devices);
             assertThat(streams.values())
-                    .allSatisfy(
-                            stream ->
-                                    assertThat(stream)
-                                            .hasSize(each / 3)
-                                            .isSorted()
-                                            .doesNotHaveDuplicates());
+                    .allSatisfy(stream ->
+                            assertThat(stream)
+                                    .hasSize(each / 3)
+                                    .isSorted()
+                                    .doesNotHaveDuplicates());
         }
     }
 
@@ -263,13 +261,12 @@ class PublisherOrderIT extends BrokerFixture {
             publishers.add(HiveMq5.connect(broker));
         }
         publishers.parallelStream()
-                .forEach(
-                        each -> {
-                            int own = publishers.indexOf(each);
-                            List<String> payloads =
-                                    numbers(1, 3_000).stream().map(n -> own + ":" + n).toList();
-                            each.publishAll(topic, payloads, 1);
-                        });
+                .forEach(each -> {
+                    int own = publishers.indexOf(each);
+                    List<String> payloads =
+                            numbers(1, 3_000).stream().map(n -> own + ":" + n).toList();
+                    each.publishAll(topic, payloads, 1);
+                });
         Inbox.awaitTotal(12_000, workers.stream().map(HiveMq5::inbox).toList());
         for (HiveMq5 worker : workers) {
             for (int own = 0; own < 4; own++) {

@@ -131,13 +131,11 @@ class SessionLifetimeTest extends BrokerFixture {
         }
         long expired = broker.dropped(DropReason.EXPIRED);
         await().atMost(Duration.ofSeconds(20))
-                .untilAsserted(
-                        () -> {
-                            assertThat(broker.retained()).isEqualTo(retained);
-                            assertThat(broker.dropped(DropReason.EXPIRED))
-                                    .isGreaterThanOrEqualTo(expired);
-                            assertThat(broker.memoryUsed()).isZero();
-                        });
+                .untilAsserted(() -> {
+                    assertThat(broker.retained()).isEqualTo(retained);
+                    assertThat(broker.dropped(DropReason.EXPIRED)).isGreaterThanOrEqualTo(expired);
+                    assertThat(broker.memoryUsed()).isZero();
+                });
     }
 
     @Test

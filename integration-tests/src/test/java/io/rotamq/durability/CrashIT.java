@@ -213,10 +213,9 @@ class CrashIT {
     private static void awaitAll(Ledger ledger, String receiver) {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
-                .untilAsserted(
-                        () ->
-                                assertThat(ledger.missing(receiver))
-                                        .as("missing at " + receiver)
-                                        .isEmpty());
+                .untilAsserted(() ->
+                        assertThat(ledger.missing(receiver))
+                                .as("missing at " + receiver)
+                                .isEmpty());
     }
 }

@@ -49,10 +49,8 @@ class FailedDiskIT {
                 ExecutorService threads = Executors.newCachedThreadPool()) {
             away.subscribe(broker.port(), "t/#");
             List<Future<Boolean>> running = new ArrayList<>();
-            authors.forEach(
-                    each ->
-                            running.add(
-                                    threads.submit(() -> each.publishUntilRefused(broker.port()))));
+            authors.forEach(each ->
+                    running.add(threads.submit(() -> each.publishUntilRefused(broker.port()))));
             Awaitility.await().until(() -> ledger.acknowledged() > 100);
             failDisk(broker);
             for (int i = 0; i < running.size(); i++) {

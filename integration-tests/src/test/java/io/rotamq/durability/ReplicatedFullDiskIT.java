@@ -113,14 +113,13 @@ class ReplicatedFullDiskIT {
     private void fillUntilReplicasFail(List<Integer> full) {
         eventually()
                 .during(Duration.ofSeconds(10))
-                .until(
-                        () -> {
-                            for (int node : full) {
-                                disks.get(node).fillCompletely();
-                            }
-                            tryPublish();
-                            return full.stream().noneMatch(node -> health(node).equals("ready"));
-                        });
+                .until(() -> {
+                    for (int node : full) {
+                        disks.get(node).fillCompletely();
+                    }
+                    tryPublish();
+                    return full.stream().noneMatch(node -> health(node).equals("ready"));
+                });
     }
 
     private boolean tryPublish() {
@@ -185,10 +184,8 @@ class ReplicatedFullDiskIT {
     private void awaitHealthy() {
         eventually()
                 .during(Duration.ofSeconds(2))
-                .untilAsserted(
-                        () ->
-                                assertThat(List.of(health(0), health(1), health(2)))
-                                        .containsOnly("ready"));
+                .untilAsserted(() ->
+                        assertThat(List.of(health(0), health(1), health(2))).containsOnly("ready"));
         for (BrokerProcess node : nodes) {
             try (Admin admin = node.admin()) {
                 assertThat(

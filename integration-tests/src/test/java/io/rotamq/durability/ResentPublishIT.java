@@ -107,12 +107,11 @@ class ResentPublishIT {
                 ClusterNode next = cluster.node(names.get((i + 1) % names.size()));
                 TestCluster.eventually()
                         .ignoreExceptions()
-                        .untilAsserted(
-                                () -> {
-                                    try (RawClient device = next.open()) {
-                                        resume(device);
-                                    }
-                                });
+                        .untilAsserted(() -> {
+                            try (RawClient device = next.open()) {
+                                resume(device);
+                            }
+                        });
                 cluster.start(node.name);
                 cluster.awaitSettled();
             }
@@ -142,14 +141,13 @@ class ResentPublishIT {
 
     private void resume(RawClient device) {
         assertThat(device.connect(DEVICE).sessionPresent()).isEqualTo(published > 0);
-        unfinished.forEach(
-                (id, number) -> {
-                    if (number == RELEASED) {
-                        release(device, id);
-                    } else {
-                        device.send(message(id, number).dup());
-                    }
-                });
+        unfinished.forEach((id, number) -> {
+            if (number == RELEASED) {
+                release(device, id);
+            } else {
+                device.send(message(id, number).dup());
+            }
+        });
         while (!unfinished.isEmpty()) {
             answer(device);
         }

@@ -41,22 +41,18 @@ class StorageMetricsTest {
 
             // Those who commit count when they have told, so a moment later.
             Awaitility.await()
-                    .untilAsserted(
-                            () ->
-                                    assertThat(entries(admin) - entries)
-                                            .as("message, delivery")
-                                            .isEqualTo(2));
+                    .untilAsserted(() ->
+                            assertThat(entries(admin) - entries)
+                                    .as("message, delivery")
+                                    .isEqualTo(2));
             assertThat(admin.metric("rotamq_storage_bytes_total") - bytes)
                     .as("the payload is stored once")
                     .isBetween((double) PAYLOAD, PAYLOAD + 500.0);
             assertThat(admin.metric("rotamq_storage_commits_total") - commits).isBetween(1.0, 2.0);
             reader.receive();
             Awaitility.await()
-                    .untilAsserted(
-                            () ->
-                                    assertThat(entries(admin) - entries)
-                                            .as("both deleted")
-                                            .isEqualTo(4));
+                    .untilAsserted(() ->
+                            assertThat(entries(admin) - entries).as("both deleted").isEqualTo(4));
             assertThat(admin.metric("rotamq_storage_commit_seconds_total")).isPositive();
             assertThat(admin.metric("rotamq_storage_queued_bytes")).isZero();
         }

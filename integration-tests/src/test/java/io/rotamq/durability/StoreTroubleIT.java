@@ -76,13 +76,10 @@ class StoreTroubleIT {
                 assertThat(publisher.publish("jobs", "x".repeat(500_000), 1).code()).isZero();
             }
             assertThat(admin.ready().text()).startsWith("ready");
-            await().untilAsserted(
-                            () ->
-                                    assertThat(log)
-                                            .content()
-                                            .contains(
-                                                    "may open only 1024 files",
-                                                    "too_many_connections"));
+            await().untilAsserted(() ->
+                    assertThat(log)
+                            .content()
+                            .contains("may open only 1024 files", "too_many_connections"));
         } finally {
             for (Socket socket : crowd) {
                 socket.close();

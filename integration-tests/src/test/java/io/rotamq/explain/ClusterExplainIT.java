@@ -123,10 +123,9 @@ class ClusterExplainIT {
         Map<String, RawClient> workers =
                 Map.of(id + "a", worker(one, id + "a"), id + "b", worker(two, id + "b"));
         RawClient publisher = two.client(ConnectPacket.v5(id));
-        eventually(
-                () ->
-                        assertThat(row(atTwo.group(topic, ""), "strategy", "outcome"))
-                                .isEqualTo(strategy + " chosen"));
+        eventually(() ->
+                assertThat(row(atTwo.group(topic, ""), "strategy", "outcome"))
+                        .isEqualTo(strategy + " chosen"));
         for (int i = 0; i < 4; i++) {
             String chosen = row(atOne.group(topic + "/" + i, "publisher=" + id), "chosen");
             publisher.publish(topic + "/" + i, "", 1);
@@ -146,14 +145,9 @@ class ClusterExplainIT {
         consumers.values().forEach(each -> each.subscribe("$share/orders/orders/#", 1));
         String trace = atOne.trace("'group':'orders'");
         for (Operator operator : List.of(atOne, atTwo)) {
-            eventually(
-                    () ->
-                            assertThat(
-                                            rows(
-                                                    operator.group("orders/1", "")
-                                                            .path("candidates"),
-                                                    "status"))
-                                    .containsExactlyInAnyOrder("chosen", "eligible"));
+            eventually(() ->
+                    assertThat(rows(operator.group("orders/1", "").path("candidates"), "status"))
+                            .containsExactlyInAnyOrder("chosen", "eligible"));
             JsonNode group = operator.group("orders/1", "client=b");
             assertThat(rows(group.path("candidates"), "client", "node"))
                     .containsExactlyInAnyOrder("a N1", "b N2");

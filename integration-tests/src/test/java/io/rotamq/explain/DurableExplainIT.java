@@ -57,10 +57,9 @@ class DurableExplainIT {
                 .isEqualTo(type + " no_member");
         Map<String, RawClient> consumers =
                 Map.of("a", consumer("a", type), "b", consumer("b", type));
-        eventually(
-                () ->
-                        assertThat(row(operator.group(type, ""), "members", "outcome"))
-                                .isEqualTo("2 chosen"));
+        eventually(() ->
+                assertThat(row(operator.group(type, ""), "members", "outcome"))
+                        .isEqualTo("2 chosen"));
         for (int i = 0; i < 5; i++) {
             JsonNode group = operator.group(type + "/" + i, "client=a&qos=0");
             publisher.publish(type + "/" + i, "", 0);
@@ -110,10 +109,8 @@ class DurableExplainIT {
         worker.subscribe(
                 SubscribePacket.id(1).filter("$share/some/some/#", 1).user("key-filter", "some/a"));
 
-        eventually(
-                () ->
-                        assertThat(row(operator.group("some/a", ""), "chosen"))
-                                .isEqualTo("filtered"));
+        eventually(() ->
+                assertThat(row(operator.group("some/a", ""), "chosen")).isEqualTo("filtered"));
         assertThat(row(operator.group("some/b", ""), "outcome", "reason"))
                 .isEqualTo("waits no_member");
         operator.cli("groups set some --unmatched-keys skip");

@@ -80,11 +80,9 @@ class ExplainIT {
                 .map(each -> each.qos() + " " + each.retain() + each.identifiers())
                 .containsExactlyInAnyOrderElementsOf(
                         expected.stream()
-                                .map(
-                                        each ->
-                                                row(each, "qos", "retain")
-                                                        + List.copyOf(
-                                                                each.path("identifiers").values()))
+                                .map(each ->
+                                        row(each, "qos", "retain")
+                                                + List.copyOf(each.path("identifiers").values()))
                                 .toList());
     }
 
@@ -117,14 +115,13 @@ class ExplainIT {
         RawClient client = merging.client(ConnectPacket.v5(id).lasting(60));
         subscribe(client, topic, 1, 4);
         client.leave();
-        eventually(
-                () ->
-                        assertThat(
-                                        rows(
-                                                operator.explain(topic, "qos=0&client=" + id)
-                                                        .path("excluded"),
-                                                "reason"))
-                                .containsExactly("offline"));
+        eventually(() ->
+                assertThat(
+                                rows(
+                                        operator.explain(topic, "qos=0&client=" + id)
+                                                .path("excluded"),
+                                        "reason"))
+                        .containsExactly("offline"));
         JsonNode explanation = operator.explain(topic, "client=" + id);
         assertThat(rows(explanation.path("deliveries"), "queued")).containsExactly("true");
         RawClient publisher = merging.v5();
@@ -296,19 +293,17 @@ class ExplainIT {
         full.delivery();
         worker(ConnectPacket.v5("offline").lasting(60)).leave();
         worker(ConnectPacket.v5("small").with(Property.MAXIMUM_PACKET_SIZE, 500));
-        eventually(
-                () ->
-                        assertThat(
-                                        rows(
-                                                operator.group(topic, "size=600")
-                                                        .path("candidates"),
-                                                "client",
-                                                "status",
-                                                "reason"))
-                                .containsExactly(
-                                        "full passed_over window_full",
-                                        "offline passed_over disconnected",
-                                        "small passed_over too_large"));
+        eventually(() ->
+                assertThat(
+                                rows(
+                                        operator.group(topic, "size=600").path("candidates"),
+                                        "client",
+                                        "status",
+                                        "reason"))
+                        .containsExactly(
+                                "full passed_over window_full",
+                                "offline passed_over disconnected",
+                                "small passed_over too_large"));
         assertThat(row(operator.group(topic, "size=600"), "outcome", "reason"))
                 .isEqualTo("waits no_member");
         assertThat(row(operator.group(topic, "size=600&qos=0"), "outcome", "reason"))

@@ -67,10 +67,9 @@ record Operator(String url) {
 
     /** Waits for so many events of a type, stops the trace and reads it in small pages. */
     List<JsonNode> finish(String trace, String type, int count) {
-        eventually(
-                () ->
-                        assertThat(ofType(call("GET", trace, "").path("events").values(), type))
-                                .hasSize(count));
+        eventually(() ->
+                assertThat(ofType(call("GET", trace, "").path("events").values(), type))
+                        .hasSize(count));
         int recorded = call("POST", trace + "/stop", "").path("recorded").asInt();
         List<JsonNode> events = new ArrayList<>();
         JsonNode page = ApiJson.MAPPER.missingNode();

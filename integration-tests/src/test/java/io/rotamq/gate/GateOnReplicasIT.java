@@ -111,13 +111,10 @@ class GateOnReplicasIT {
                         .<JsonNode>readValues(rotamq("streams read billing --json"))
                         .readAll()
                         .stream()
-                        .map(
-                                each ->
-                                        new Reading(
-                                                each.path("topic").asString(),
-                                                json(each.path("payload").asString())
-                                                        .path("seq")
-                                                        .asInt()))
+                        .map(each ->
+                                new Reading(
+                                        each.path("topic").asString(),
+                                        json(each.path("payload").asString()).path("seq").asInt()))
                         .toList());
         assertThat(rotamq("streams read billing-rejected")).isEmpty();
         assertThat(rotamq("streams gaps billing")).contains("No key waits");

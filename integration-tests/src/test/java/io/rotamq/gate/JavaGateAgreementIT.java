@@ -54,11 +54,10 @@ class JavaGateAgreementIT {
                 Gate.ordered(new MemoryStore(), Bootstrap.startAt(1))
                         .clock(() -> now)
                         .onGap(TIMEOUT, GapProcedure.reset())
-                        .build(
-                                (event, _) -> {
-                                    accepted++;
-                                    add(byLibrary, event.text());
-                                });
+                        .build((event, _) -> {
+                            accepted++;
+                            add(byLibrary, event.text());
+                        });
 
         void offer(Event event) {
             boolean waits = generations.add(event.generation());
@@ -94,9 +93,8 @@ class JavaGateAgreementIT {
             Map<String, List<String>> byStream = new TreeMap<>();
             payloads(streams(admin, "read meters --json")).forEach(each -> add(byStream, each));
             assertThat(byStream.keySet()).isEqualTo(byLibrary.keySet());
-            byLibrary.forEach(
-                    (source, accepted) ->
-                            assertThat(byStream.get(source)).as(source).isEqualTo(accepted));
+            byLibrary.forEach((source, accepted) ->
+                    assertThat(byStream.get(source)).as(source).isEqualTo(accepted));
             JsonNode figures = json(streams(admin, "show meters --json")).path("gate");
             assertThat(List.of("repeats", "early", "late", "conflicts", "gaps"))
                     .as("each case occurs")
@@ -128,12 +126,9 @@ class JavaGateAgreementIT {
                         .stream()
                         .filter(key -> key.startsWith("seed" + seed + "-"))
                         .distinct()
-                        .forEach(
-                                key ->
-                                        admin.streams(
-                                                "POST",
-                                                "/meters/gaps/skip",
-                                                "{\"key\":\"" + key + "\"}"));
+                        .forEach(key ->
+                                admin.streams(
+                                        "POST", "/meters/gaps/skip", "{\"key\":\"" + key + "\"}"));
             }
         }
     }

@@ -172,11 +172,10 @@ class CreateGroupIT {
         api.get("/groups");
         List<CompletableFuture<JsonNode>> answers =
                 IntStream.range(0, 8)
-                        .mapToObj(
-                                _ ->
-                                        CompletableFuture.supplyAsync(
-                                                () -> api.call("POST", "/groups", body),
-                                                Thread::startVirtualThread))
+                        .mapToObj(_ ->
+                                CompletableFuture.supplyAsync(
+                                        () -> api.call("POST", "/groups", body),
+                                        Thread::startVirtualThread))
                         .toList();
 
         assertThat(answers)

@@ -27,10 +27,8 @@ class DeclaredOptionsIT {
     /** A group that is not enabled does not say so. */
     private static final List<GroupOption<?>> OF_PLAIN_GROUPS =
             GroupOption.ALL.stream()
-                    .filter(
-                            each ->
-                                    each.scope() != Scope.DURABLE
-                                            && !each.equals(GroupOption.ENABLED))
+                    .filter(each ->
+                            each.scope() != Scope.DURABLE && !each.equals(GroupOption.ENABLED))
                     .toList();
 
     @TempDir Path directory;

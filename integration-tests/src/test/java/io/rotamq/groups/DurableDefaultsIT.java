@@ -140,13 +140,12 @@ class DurableDefaultsIT {
         publish("split/a", 20);
         publish("split/b", 1);
         assertThat(other.receive().text()).isEqualTo("0");
-        ApiBroker.eventually(
-                () ->
-                        assertThat(
-                                        api.get("/group?share=split")
-                                                .path("problems")
-                                                .findValuesAsString("kind"))
-                                .contains("keys_unmatched"));
+        ApiBroker.eventually(() ->
+                assertThat(
+                                api.get("/group?share=split")
+                                        .path("problems")
+                                        .findValuesAsString("kind"))
+                        .contains("keys_unmatched"));
 
         assertThat(filtering("a").receive(20)).hasSize(20);
     }

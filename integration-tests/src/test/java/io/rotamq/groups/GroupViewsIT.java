@@ -64,10 +64,8 @@ class GroupViewsIT {
                 .contains(kind, "437 messages", "0 connected, 7 could be busy", "Start a worker");
         assertThat(group.metric("backlog_messages")).isEqualTo("437.0");
         assertThat(group.metric("useful_workers")).isEqualTo("7.0");
-        eventually(
-                () ->
-                        assertThat(Double.parseDouble(group.metric("oldest_job_seconds")))
-                                .isPositive());
+        eventually(() ->
+                assertThat(Double.parseDouble(group.metric("oldest_job_seconds"))).isPositive());
     }
 
     @Test
@@ -97,10 +95,9 @@ class GroupViewsIT {
         small.publish(2, 1);
         large.publish(3, 1);
 
-        eventually(
-                () ->
-                        assertThat(api.all("/groups?sort=backlog&limit=2", "share"))
-                                .containsSubsequence(large.name, small.name));
+        eventually(() ->
+                assertThat(api.all("/groups?sort=backlog&limit=2", "share"))
+                        .containsSubsequence(large.name, small.name));
     }
 
     @ParameterizedTest
@@ -118,15 +115,13 @@ class GroupViewsIT {
         group.await("/members/0/in-flight", 1);
         group.await("/acknowledged", 1);
         group.await("/scale/useful-workers", 1);
-        eventually(
-                () -> {
-                    JsonNode view = group.view();
-                    assertThat(view.at("/members/0/longest-running-seconds").asDouble())
-                            .isPositive();
-                    assertThat(view.at("/scale/job-seconds").isNumber()).isTrue();
-                    assertThat(view.path("jobs").findValuesAsString("offset"))
-                            .isEqualTo(kind.equals("durable") ? List.of("1") : List.of());
-                });
+        eventually(() -> {
+            JsonNode view = group.view();
+            assertThat(view.at("/members/0/longest-running-seconds").asDouble()).isPositive();
+            assertThat(view.at("/scale/job-seconds").isNumber()).isTrue();
+            assertThat(view.path("jobs").findValuesAsString("offset"))
+                    .isEqualTo(kind.equals("durable") ? List.of("1") : List.of());
+        });
         assertThat(group.output("groups show NAME")).containsPattern("-b .* standby");
         assertThat(group.metric("jobs_in_flight")).isEqualTo("1.0");
     }

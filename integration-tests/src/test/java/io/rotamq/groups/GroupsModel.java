@@ -184,11 +184,8 @@ final class GroupsModel {
                 }
             }
         }
-        streams.removeIf(
-                each ->
-                        (each.closed || !each.stays)
-                                && readers(each).isEmpty()
-                                && !isAwaited(each));
+        streams.removeIf(each ->
+                (each.closed || !each.stays) && readers(each).isEmpty() && !isAwaited(each));
     }
 
     private boolean isAwaited(Stream stream) {
@@ -236,11 +233,10 @@ final class GroupsModel {
         boolean isOfTheirTopics =
                 related.stream()
                         .flatMap(each -> each.filters.stream())
-                        .anyMatch(
-                                each ->
-                                        stream.definition
-                                                .withFilter(each)
-                                                .covers(stream.definition.filter()));
+                        .anyMatch(each ->
+                                stream.definition
+                                        .withFilter(each)
+                                        .covers(stream.definition.filter()));
         return groups.values().stream()
                         .filter(each -> each.knows(stream))
                         .allMatch(related::contains)

@@ -25,11 +25,10 @@ class GuideDeclarationsIT {
                             "docs/guides/long-jobs.md")) {
                 List<String> commands =
                         Files.readAllLines(Path.of("..", page)).stream()
-                                .filter(
-                                        line ->
-                                                line.matches(
-                                                        "(\\./)?rotamq (streams|groups)"
-                                                                + " (create|subscribe) .*"))
+                                .filter(line ->
+                                        line.matches(
+                                                "(\\./)?rotamq (streams|groups)"
+                                                        + " (create|subscribe) .*"))
                                 .map(line -> line.substring(line.indexOf(' ') + 1).replace("'", ""))
                                 .toList();
                 assertThat(commands).isNotEmpty();
@@ -52,10 +51,9 @@ class GuideDeclarationsIT {
                                     "read order",
                                     "subscribe order x",
                                     "update order --topic x"))
-                    .allSatisfy(
-                            command ->
-                                    assertThat(run(api, "streams " + command).err())
-                                            .contains("did you mean orders?"));
+                    .allSatisfy(command ->
+                            assertThat(run(api, "streams " + command).err())
+                                    .contains("did you mean orders?"));
         }
     }
 

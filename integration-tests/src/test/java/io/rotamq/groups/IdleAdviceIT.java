@@ -61,10 +61,9 @@ class IdleAdviceIT {
             }
             idle.subscribe(group, 1);
 
-            ApiBroker.eventually(
-                    () ->
-                            assertThat(Cli.output("groups", "show", group, "--admin", admin))
-                                    .contains("workers were idle", "--affinity none"));
+            ApiBroker.eventually(() ->
+                    assertThat(Cli.output("groups", "show", group, "--admin", admin))
+                            .contains("workers were idle", "--affinity none"));
         }
     }
 

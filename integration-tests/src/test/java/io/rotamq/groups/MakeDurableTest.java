@@ -94,11 +94,10 @@ class MakeDurableTest {
         JsonNode expected =
                 ApiBroker.json(("{" + options + ",'max-attempts':5}").replace('\'', '"'));
         expected.propertyNames()
-                .forEach(
-                        key ->
-                                assertThat(stream.at("/subscriptions/0/" + key))
-                                        .as(key)
-                                        .isEqualTo(expected.path(key)));
+                .forEach(key ->
+                        assertThat(stream.at("/subscriptions/0/" + key))
+                                .as(key)
+                                .isEqualTo(expected.path(key)));
         assertThat(stream.path("partitions").asInt()).isEqualTo(2);
         assertThat(stream.at("/retention/max-age").asString()).isEqualTo("1h");
     }
@@ -193,17 +192,15 @@ class MakeDurableTest {
             first.worker("w", "$share/p/jobs").leave();
             RawClient device = first.client("device");
             IntStream.range(0, 400).forEach(i -> device.publish("jobs", "" + i, 1));
-            ApiBroker.eventually(
-                    () ->
-                            assertThat(first.get("/group?share=p").at("/disk/messages").asInt())
-                                    .isPositive());
+            ApiBroker.eventually(() ->
+                    assertThat(first.get("/group?share=p").at("/disk/messages").asInt())
+                            .isPositive());
 
-            ApiBroker.eventually(
-                    () ->
-                            assertThat(
-                                            first.call("POST", "/group/make-durable?share=p", "{}")
-                                                    .has("moving"))
-                                    .isFalse());
+            ApiBroker.eventually(() ->
+                    assertThat(
+                                    first.call("POST", "/group/make-durable?share=p", "{}")
+                                            .has("moving"))
+                            .isFalse());
             first.call("DELETE", "/client?id=w", "");
 
             IntStream.range(400, 420).forEach(i -> device.publish("jobs", "" + i, 1));

@@ -108,11 +108,10 @@ final class ModelledBroker implements AutoCloseable {
     void publish(List<Job> jobs) {
         log.add("publish " + jobs);
         try (RawClient device = connect()) {
-            jobs.forEach(
-                    each ->
-                            assertThat(device.publish(each.topic(), "job", 1))
-                                    .extracting(Received::code)
-                                    .isIn(0, 0x10));
+            jobs.forEach(each ->
+                    assertThat(device.publish(each.topic(), "job", 1))
+                            .extracting(Received::code)
+                            .isIn(0, 0x10));
         }
     }
 
@@ -129,11 +128,10 @@ final class ModelledBroker implements AutoCloseable {
                 job -> {
                     assertThat(
                                     part.unfinished.stream()
-                                            .filter(
-                                                    each ->
-                                                            definition
-                                                                    .keyOf(each)
-                                                                    .equals(definition.keyOf(job)))
+                                            .filter(each ->
+                                                    definition
+                                                            .keyOf(each)
+                                                            .equals(definition.keyOf(job)))
                                             .findFirst())
                             .as("the next job of its key")
                             .contains(job);
@@ -173,15 +171,14 @@ final class ModelledBroker implements AutoCloseable {
         log.add("kill");
         process.kill();
         process = start(data);
-        eventually(
-                () -> {
-                    for (Group group : model.groups.values()) {
-                        finishRepeats(group);
-                        // The counts begin anew, and may include what was purged just before.
-                        group.dropped = dropped(view(group));
-                    }
-                    compareNow();
-                });
+        eventually(() -> {
+            for (Group group : model.groups.values()) {
+                finishRepeats(group);
+                // The counts begin anew, and may include what was purged just before.
+                group.dropped = dropped(view(group));
+            }
+            compareNow();
+        });
         model.groups
                 .values()
                 .forEach(group -> group.allParts().forEach(each -> each.finished.clear()));
@@ -251,21 +248,19 @@ final class ModelledBroker implements AutoCloseable {
                                 .path("streams")
                                 .valueStream()
                                 .filter(each -> !each.path("key").asString().equals(LETTERS_KEY))
-                                .map(
-                                        each ->
-                                                List.of(
-                                                        each.path("name").asString(),
-                                                        each.path("key").asString(),
-                                                        each.path("partitions").asInt())))
+                                .map(each ->
+                                        List.of(
+                                                each.path("name").asString(),
+                                                each.path("key").asString(),
+                                                each.path("partitions").asInt())))
                 .as("the streams")
                 .containsExactlyInAnyOrderElementsOf(
                         model.streams.stream()
-                                .map(
-                                        each ->
-                                                List.of(
-                                                        each.name,
-                                                        each.definition.key(),
-                                                        each.definition.partitions()))
+                                .map(each ->
+                                        List.of(
+                                                each.name,
+                                                each.definition.key(),
+                                                each.definition.partitions()))
                                 .toList());
     }
 

@@ -135,11 +135,10 @@ final class RandomOperator {
         any(model.streams.stream()
                         .filter(each -> model.isOpen(each) && model.readers(each).isEmpty())
                         .toList())
-                .ifPresent(
-                        stream -> {
-                            broker.run("streams delete " + stream.name + " --discard");
-                            model.streams.remove(stream);
-                        });
+                .ifPresent(stream -> {
+                    broker.run("streams delete " + stream.name + " --discard");
+                    model.streams.remove(stream);
+                });
     }
 
     /** Half of the groups share a stream, some of them with a narrower filter. */
@@ -234,18 +233,16 @@ final class RandomOperator {
                         && !broker.streamNames().contains(stream.name)
                         && model.groups.values().stream()
                                 .flatMap(each -> each.left.stream())
-                                .allMatch(
-                                        each ->
-                                                each.stream.equals(stream)
-                                                        || !each.stream.name.equals(stream.name)));
+                                .allMatch(each ->
+                                        each.stream.equals(stream)
+                                                || !each.stream.name.equals(stream.name)));
     }
 
     private static Map<String, Long> jobsByGroup(JsonNode answer) {
         Map<String, Long> jobs = new TreeMap<>();
         answer.path("unfinished-by-group")
-                .forEachEntry(
-                        (group, count) ->
-                                jobs.merge(group.split("/", -1)[1], count.asLong(), Long::sum));
+                .forEachEntry((group, count) ->
+                        jobs.merge(group.split("/", -1)[1], count.asLong(), Long::sum));
         return jobs;
     }
 

@@ -117,10 +117,9 @@ public final class TestGroup {
         return api.send("GET", "/metrics", "")
                 .body()
                 .lines()
-                .filter(
-                        line ->
-                                line.startsWith("rotamq_share_group_" + metric + "{")
-                                        && line.contains("share=\"" + name + "\""))
+                .filter(line ->
+                        line.startsWith("rotamq_share_group_" + metric + "{")
+                                && line.contains("share=\"" + name + "\""))
                 .map(line -> line.substring(line.lastIndexOf(' ') + 1))
                 .findFirst()
                 .orElse("");

@@ -178,13 +178,12 @@ class DeadLetterSearchIT {
                                     + "&cursor="
                                     + cursor);
             page.path("items")
-                    .forEach(
-                            each ->
-                                    all.add(
-                                            Integer.parseInt(
-                                                    each.path("payload")
-                                                            .asString()
-                                                            .substring("job ".length()))));
+                    .forEach(each ->
+                            all.add(
+                                    Integer.parseInt(
+                                            each.path("payload")
+                                                    .asString()
+                                                    .substring("job ".length()))));
             cursor = page.path("next-cursor").asString("");
         } while (!cursor.isEmpty());
         return all;

@@ -109,12 +109,9 @@ class DelayedCommandIT {
                 .isGreaterThan(Duration.ofSeconds(1));
         assertThat(got.properties().users()).singleElement().asString().contains("order", "7");
         assertThat(got.properties().text(Property.CONTENT_TYPE)).isEqualTo("text/plain");
-        await().untilAsserted(
-                        () ->
-                                assertThat(
-                                                json(admin, "retained list " + topic + "/#")
-                                                        .findValuesAsString("topic"))
-                                        .containsExactly(topic));
+        await().untilAsserted(() ->
+                assertThat(json(admin, "retained list " + topic + "/#").findValuesAsString("topic"))
+                        .containsExactly(topic));
         assertThat(json(admin, "retained list $delayed/#").path("items")).isEmpty();
     }
 

@@ -136,12 +136,11 @@ class EndOfChangeIT {
             worker.acknowledge(earlierJob);
             eventually(() -> assertThat(isChangeBlocked()).isTrue());
             response =
-                    CompletableFuture.supplyAsync(
-                            () ->
-                                    api.send(
-                                            method,
-                                            "/api/v1" + path.replace("NAME", group.name),
-                                            body.replace("NAME", group.name)));
+                    CompletableFuture.supplyAsync(() ->
+                            api.send(
+                                    method,
+                                    "/api/v1" + path.replace("NAME", group.name),
+                                    body.replace("NAME", group.name)));
             // Round trips that need no monitor let the request get as far as it can.
             for (int i = 0; i < 20; i++) {
                 api.get("/whoami");
@@ -154,10 +153,8 @@ class EndOfChangeIT {
         return Arrays.stream(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false))
                 .filter(thread -> thread.getThreadState() == Thread.State.BLOCKED)
                 .flatMap(thread -> Arrays.stream(thread.getStackTrace()))
-                .anyMatch(
-                        frame ->
-                                frame.getClassName()
-                                        .startsWith(RunningChanges.class.getPackageName()));
+                .anyMatch(frame ->
+                        frame.getClassName().startsWith(RunningChanges.class.getPackageName()));
     }
 
     private static JsonNode succeeded(HttpResponse<String> response) {

@@ -76,10 +76,9 @@ class GroupJobsIT {
         assertThat(group.metric("failing_jobs")).isEqualTo("1.0");
         assertThat(group.metric("parked_jobs")).isEqualTo("0.0");
         group.await("/failing/last-error", "connection refused");
-        eventually(
-                () ->
-                        assertThat(Double.parseDouble(group.metric("oldest_failure_seconds")))
-                                .isPositive());
+        eventually(() ->
+                assertThat(Double.parseDouble(group.metric("oldest_failure_seconds")))
+                        .isPositive());
         assertThat(group.problems()).doesNotContain("failing_jobs");
     }
 
@@ -263,11 +262,10 @@ class GroupJobsIT {
                 api.get("/group/dead-letters?share=" + group.name).at("/items/0/id").asString();
 
         assertThat(List.of(failing, group.output("groups dead-letters NAME --show " + letter)))
-                .allSatisfy(
-                        text ->
-                                assertThat(text)
-                                        .contains("\\u001b[2J\\u000aline", "evil\\u202e", "%s %n")
-                                        .doesNotContain("\u001b", "\u202e"));
+                .allSatisfy(text ->
+                        assertThat(text)
+                                .contains("\\u001b[2J\\u000aline", "evil\\u202e", "%s %n")
+                                .doesNotContain("\u001b", "\u202e"));
     }
 
     @ParameterizedTest

@@ -32,10 +32,9 @@ class UnsettledJobsIT {
             assertThat(api.get("/clients?search=hung").at("/items/0/in-flight").asInt())
                     .isEqualTo(2);
             assertThat(client.path("jobs").valueStream())
-                    .allMatch(
-                            job ->
-                                    job.path("group").asString().equals(filter)
-                                            && job.path("explicit").asBoolean())
+                    .allMatch(job ->
+                            job.path("group").asString().equals(filter)
+                                    && job.path("explicit").asBoolean())
                     .extracting(job -> job.path("offset").asInt())
                     .containsExactly(1, 2);
             assertThat(group.output("clients show hung"))

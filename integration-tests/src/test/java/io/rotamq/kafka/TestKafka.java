@@ -114,11 +114,10 @@ final class TestKafka implements AutoCloseable {
             consumer.seekToBeginning(partitions);
             long total =
                     consumer.endOffsets(partitions).values().stream().mapToLong(end -> end).sum();
-            RunningWork.eventually(
-                    () -> {
-                        consumer.poll(Duration.ofMillis(50)).forEach(records::add);
-                        assertThat(records).hasSize((int) total);
-                    });
+            RunningWork.eventually(() -> {
+                consumer.poll(Duration.ofMillis(50)).forEach(records::add);
+                assertThat(records).hasSize((int) total);
+            });
         }
         return records;
     }

@@ -49,13 +49,12 @@ class TimedJobsIT {
         assertThat(
                         run.result("groups")
                                 .valueStream()
-                                .map(
-                                        group ->
-                                                group.get("share").asString()
-                                                        + " "
-                                                        + group.get("type").asString()
-                                                        + " "
-                                                        + group.get("jobs")))
+                                .map(group ->
+                                        group.get("share").asString()
+                                                + " "
+                                                + group.get("type").asString()
+                                                + " "
+                                                + group.get("jobs")))
                 .containsExactly("mixed shared 60", "mixed-2 key_shared 60");
         // Both got the same jobs, which one key runs one at a time.
         assertThat(run.result("groups/1/backlog/least-seconds").doubleValue())

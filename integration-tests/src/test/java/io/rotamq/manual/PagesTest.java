@@ -163,12 +163,10 @@ class PagesTest {
                 .filteredOn(
                         page -> page.startsWith(DOCS) && !page.equals(DOCS.resolve("README.md")))
                 .isNotEmpty()
-                .allMatch(
-                        page ->
-                                isForContributors(page)
-                                        ? contributing.contains(
-                                                "](" + ROOT.relativize(page) + ") |")
-                                        : index.contains("](" + DOCS.relativize(page) + ") |"));
+                .allMatch(page ->
+                        isForContributors(page)
+                                ? contributing.contains("](" + ROOT.relativize(page) + ") |")
+                                : index.contains("](" + DOCS.relativize(page) + ") |"));
     }
 
     @Test

@@ -57,12 +57,11 @@ public final class Terminal {
     /** Pastes commands that go on running, or whose effect is printed later, and awaits that. */
     public void start(Step step) throws IOException {
         paste(step.commands());
-        eventually(
-                () -> {
-                    String output = unread();
-                    assertShows(step, output);
-                    seen += output.length();
-                });
+        eventually(() -> {
+            String output = unread();
+            assertShows(step, output);
+            seen += output.length();
+        });
     }
 
     /** Returns the file that appears when the commands have ended. */

@@ -85,12 +85,9 @@ class GroupMetricsTest {
         assertThat(Scrape.of(broker).series(BACKLOG))
                 .hasSize(2)
                 .doesNotHaveDuplicates()
-                .allSatisfy(
-                        line ->
-                                assertThat(line)
-                                        .contains(
-                                                "\"" + "😀".repeat(200) + "~",
-                                                "share=\"a\\\"}\\\\\""));
+                .allSatisfy(line ->
+                        assertThat(line)
+                                .contains("\"" + "😀".repeat(200) + "~", "share=\"a\\\"}\\\\\""));
     }
 
     @Test
@@ -123,10 +120,7 @@ class GroupMetricsTest {
     private void expect(String metric, double value) {
         String series = "rotamq_share_group_" + metric + "{filter=\"jobs\",share=\"g\"}";
         await().pollDelay(Duration.ZERO)
-                .untilAsserted(
-                        () ->
-                                assertThat(broker.admin().metric(series))
-                                        .as(metric)
-                                        .isEqualTo(value));
+                .untilAsserted(() ->
+                        assertThat(broker.admin().metric(series)).as(metric).isEqualTo(value));
     }
 }

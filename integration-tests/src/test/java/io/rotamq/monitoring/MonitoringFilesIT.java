@@ -103,11 +103,9 @@ class MonitoringFilesIT {
         JsonNode recorded = rules.findParent("record");
         assertThat(rules.findValuesAsString("expr"))
                 .isNotEmpty()
-                .map(
-                        query ->
-                                query.replace(
-                                        recorded.get("record").asString(),
-                                        recorded.get("expr").asString()))
+                .map(query ->
+                        query.replace(
+                                recorded.get("record").asString(), recorded.get("expr").asString()))
                 .allSatisfy(this::check);
     }
 

@@ -104,12 +104,11 @@ class ChangingGroupIT {
                         "cluster.replicas=3",
                         "cluster.replication.slots=1",
                         "cluster.bootstrap-wait=365d");
-        NODES.forEach(
-                name ->
-                        cluster.node(name)
-                                .inOwnProcess()
-                                .settings
-                                .add("mqtt.port=" + ports.get(NODES.indexOf(name))));
+        NODES.forEach(name ->
+                cluster.node(name)
+                        .inOwnProcess()
+                        .settings
+                        .add("mqtt.port=" + ports.get(NODES.indexOf(name))));
         cluster.start(NODES.toArray(String[]::new));
         cluster.awaitSettled();
         database = Postgres.shared().newSchema();
@@ -196,13 +195,9 @@ class ChangingGroupIT {
     private void awaitPublishes(int more) {
         List<Integer> goals = devices.stream().map(each -> each.confirmed.size() + more).toList();
         eventually()
-                .until(
-                        () ->
-                                IntStream.range(0, goals.size())
-                                        .allMatch(
-                                                i ->
-                                                        devices.get(i).confirmed.size()
-                                                                >= goals.get(i)));
+                .until(() ->
+                        IntStream.range(0, goals.size())
+                                .allMatch(i -> devices.get(i).confirmed.size() >= goals.get(i)));
     }
 
     private Child startRunner() throws IOException {

@@ -68,11 +68,10 @@ class DatabaseErrorsIT {
     }
 
     private static void skipTheFailingJob(DatabasePool pool) {
-        eventually(
-                () -> {
-                    pool.rotamq("groups", "jobs", pool.name, "--skip=all");
-                    assertThat(pool.deadLetters()).hasSize(1);
-                });
+        eventually(() -> {
+            pool.rotamq("groups", "jobs", pool.name, "--skip=all");
+            assertThat(pool.deadLetters()).hasSize(1);
+        });
     }
 
     @ParameterizedTest
@@ -83,15 +82,10 @@ class DatabaseErrorsIT {
         try (RunningWork work = pool.work(CHECKED)) {
             awaitRows(pool, 29);
             int[] next = {30};
-            eventually(
-                    () -> {
-                        publish(pool, next[0], ++next[0]);
-                        assertThat(pool.failing())
-                                .as(work::log)
-                                .singleElement()
-                                .asString()
-                                .endsWith("-13");
-                    });
+            eventually(() -> {
+                publish(pool, next[0], ++next[0]);
+                assertThat(pool.failing()).as(work::log).singleElement().asString().endsWith("-13");
+            });
             skipTheFailingJob(pool);
             assertThat(pool.deadLetters().getFirst()).contains(code);
         }
@@ -154,11 +148,10 @@ class DatabaseErrorsIT {
         DatabasePool pool = pool(type, PARTITIONED);
         publish(pool, 100, 130);
         try (RunningWork _ = pool.work(INSERT)) {
-            eventually(
-                    () ->
-                            assertThat(pool.rotamq("groups", "show", pool.name, "--json"))
-                                    .contains("workers_paused", "1 worker is paused: no partition")
-                                    .doesNotContain("no_workers"));
+            eventually(() ->
+                    assertThat(pool.rotamq("groups", "show", pool.name, "--json"))
+                            .contains("workers_paused", "1 worker is paused: no partition")
+                            .doesNotContain("no_workers"));
             pool.execute("CREATE TABLE late PARTITION OF job FOR VALUES FROM (100) TO (200)");
             awaitRows(pool, 30);
             assertThat(pool.rotamq("groups", "show", pool.name, "--json"))

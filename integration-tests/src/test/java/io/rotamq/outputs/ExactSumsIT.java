@@ -252,14 +252,13 @@ class ExactSumsIT {
     private void awaitCluster() {
         for (BrokerProcess node : nodes.size() > 1 ? nodes : List.<BrokerProcess>of()) {
             try (Admin admin = node.admin()) {
-                eventually(
-                        () ->
-                                assertThat(
-                                                JsonMapper.shared()
-                                                        .readTree(admin.cluster())
-                                                        .at("/replication/settled")
-                                                        .asBoolean())
-                                        .isTrue());
+                eventually(() ->
+                        assertThat(
+                                        JsonMapper.shared()
+                                                .readTree(admin.cluster())
+                                                .at("/replication/settled")
+                                                .asBoolean())
+                                .isTrue());
             }
         }
         if (pool != null) {

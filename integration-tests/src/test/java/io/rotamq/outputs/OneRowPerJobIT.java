@@ -193,11 +193,10 @@ class OneRowPerJobIT {
 
     private void skip() throws Exception {
         publishFailing("P0001");
-        RunningWork.eventually(
-                () -> {
-                    pool.rotamq("groups", "jobs", pool.name, "--skip=all");
-                    assertThat(pool.lag()).isZero();
-                });
+        RunningWork.eventually(() -> {
+            pool.rotamq("groups", "jobs", pool.name, "--skip=all");
+            assertThat(pool.lag()).isZero();
+        });
         pool.execute("DELETE FROM fault WHERE code = 'P0001'");
     }
 

@@ -137,10 +137,9 @@ class ReplaysAndRestoresIT {
             pool.awaitNoLag();
             pool.saveDatabase();
             pool.publish(jobs(10, 20));
-            RunningWork.eventually(
-                    () ->
-                            assertThat(pool.rotamq("streams", "show", pool.name, "--json"))
-                                    .containsPattern("(?m)^  \"messages\" ?: 0|,\"messages\":0"));
+            RunningWork.eventually(() ->
+                    assertThat(pool.rotamq("streams", "show", pool.name, "--json"))
+                            .containsPattern("(?m)^  \"messages\" ?: 0|,\"messages\":0"));
             pool.restoreDatabase();
             pool.publish(jobs(20, 30));
             work.awaitLog("no longer has them: those at offsets 10 to 19");
@@ -306,10 +305,9 @@ class ReplaysAndRestoresIT {
             }
             try (RunningWork _ =
                     first.at(cluster.node("n2")).work("INSERT INTO absent VALUES (:key)")) {
-                RunningWork.eventually(
-                        () ->
-                                assertThat(first.rotamq("groups", "show", first.name))
-                                        .contains("1 worker is paused"));
+                RunningWork.eventually(() ->
+                        assertThat(first.rotamq("groups", "show", first.name))
+                                .contains("1 worker is paused"));
             }
         }
     }

@@ -35,13 +35,12 @@ class RunnerCrashIT {
     }
 
     private static void awaitBlockedStatement(DatabasePool pool) {
-        eventually(
-                () ->
-                        assertThat(
-                                        pool.column(
-                                                "SELECT 1 FROM pg_locks WHERE locktype = 'advisory'"
-                                                        + " AND NOT granted"))
-                                .isNotEmpty());
+        eventually(() ->
+                assertThat(
+                                pool.column(
+                                        "SELECT 1 FROM pg_locks WHERE locktype = 'advisory'"
+                                                + " AND NOT granted"))
+                        .isNotEmpty());
     }
 
     @Test
@@ -62,14 +61,13 @@ class RunnerCrashIT {
                 broker.signal("STOP");
             }
             // The runner may have been sent only part of the jobs, but it gets past the bad one.
-            eventually(
-                    () ->
-                            assertThat(
-                                            Fixtures.column(
-                                                    url,
-                                                    "SELECT 1 FROM rotamq_checkpoint WHERE device"
-                                                        + " LIKE 'job:%' AND next_sequence = 0"))
-                                    .hasSize(1));
+            eventually(() ->
+                    assertThat(
+                                    Fixtures.column(
+                                            url,
+                                            "SELECT 1 FROM rotamq_checkpoint WHERE device"
+                                                    + " LIKE 'job:%' AND next_sequence = 0"))
+                            .hasSize(1));
         }
         pool.execute("ALTER TABLE job DROP CONSTRAINT job_n_check");
         try (TestBroker broker = ExactlyOnceIT.administered(data)) {

@@ -64,10 +64,8 @@ class StatementIT {
                                 .replace("'", ""));
         pool.rotamq(
                 create.stream()
-                        .map(
-                                word ->
-                                        word.replace("meters", pool.name)
-                                                .replaceAll("^db$", pool.name))
+                        .map(word ->
+                                word.replace("meters", pool.name).replaceAll("^db$", pool.name))
                         .toList());
         pool.execute(fromGuide("CREATE TABLE " + table));
         pool.publish("a{\"kwh\": 1.5}", "b{\"kwh\": 7}", "a{\"kwh\": 2}");

@@ -61,11 +61,10 @@ class PreStopIT {
         }
         Map<String, String> stopping = pods.get(1);
         await().atMost(PATIENCE)
-                .untilAsserted(
-                        () ->
-                                assertThat(status(stopping))
-                                        .contains("mq-0 serving, mq-1 serving, mq-2 serving")
-                                        .contains("mq-0 in-sync, mq-1 in-sync, mq-2 in-sync"));
+                .untilAsserted(() ->
+                        assertThat(status(stopping))
+                                .contains("mq-0 serving, mq-1 serving, mq-2 serving")
+                                .contains("mq-0 in-sync, mq-1 in-sync, mq-2 in-sync"));
 
         try (Workspace workspace = new Workspace(directory)) {
             Child device =
@@ -125,12 +124,10 @@ class PreStopIT {
 
     private Future<?> start(Map<String, String> pod) {
         Path file = Path.of(mount("rotamq/rotamq.yaml"));
-        return threads.submit(
-                () ->
-                        brokers.add(
-                                Broker.start(
-                                        ConfigurationReader.read(file, pod, List.of())
-                                                .configuration())));
+        return threads.submit(() ->
+                brokers.add(
+                        Broker.start(
+                                ConfigurationReader.read(file, pod, List.of()).configuration())));
     }
 
     private String status(Map<String, String> pod) {

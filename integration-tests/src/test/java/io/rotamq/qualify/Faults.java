@@ -37,40 +37,33 @@ final class Faults {
             case "loses retained messages" ->
                     drop((_, publish) -> publish.fixedHeader().isRetain());
             case "corrupts payloads" ->
-                    onDelivery(
-                            (_, publish) ->
-                                    publish.replace(Unpooled.wrappedBuffer(new byte[] {27, '<'})));
+                    onDelivery((_, publish) ->
+                            publish.replace(Unpooled.wrappedBuffer(new byte[] {27, '<'})));
             case "sends to two members" ->
-                    onDelivery(
-                            (link, publish) -> {
-                                if (link.name.equals("w1")) {
-                                    link.peer("w2").inject(publish);
-                                }
-                                return publish;
-                            });
+                    onDelivery((link, publish) -> {
+                        if (link.name.equals("w1")) {
+                            link.peer("w2").inject(publish);
+                        }
+                        return publish;
+                    });
             case "stalls w2 until A3" -> stallUntil("A3");
             case "swaps A1 and A2" -> onDelivery(Faults::swap);
             case "resends while connected" ->
-                    onDelivery(
-                            (link, publish) -> {
-                                link.send(publish);
-                                return withFlags(publish, true, MqttQoS.AT_LEAST_ONCE);
-                            });
+                    onDelivery((link, publish) -> {
+                        link.send(publish);
+                        return withFlags(publish, true, MqttQoS.AT_LEAST_ONCE);
+                    });
             case "clears DUP" ->
-                    onDelivery(
-                            (_, publish) ->
-                                    withFlags(publish, false, publish.fixedHeader().qosLevel()));
+                    onDelivery((_, publish) ->
+                            withFlags(publish, false, publish.fixedHeader().qosLevel()));
             case "renumbers resends" ->
                     onDelivery((link, publish) -> link.resumed ? instead(link, publish) : publish);
             case "raises QoS" ->
-                    onDelivery(
-                            (link, publish) ->
-                                    link.name.equals("qos0")
-                                            ? instead(
-                                                    link,
-                                                    withFlags(
-                                                            publish, false, MqttQoS.AT_LEAST_ONCE))
-                                            : publish);
+                    onDelivery((link, publish) ->
+                            link.name.equals("qos0")
+                                    ? instead(
+                                            link, withFlags(publish, false, MqttQoS.AT_LEAST_ONCE))
+                                    : publish);
             case "lowers QoS" ->
                     onDelivery((_, publish) -> withFlags(publish, false, MqttQoS.AT_MOST_ONCE));
             case "grants too much" ->
@@ -112,19 +105,13 @@ final class Faults {
             case "mixes up members' identifiers" ->
                     onIdentifiers(ids -> ids.equals(List.of(2)) ? List.of(1) : ids);
             case "forgets identifiers on reconnect" ->
-                    onDelivery(
-                            (link, publish) ->
-                                    link.resumed ? withIdentifiers(publish, List.of()) : publish);
+                    onDelivery((link, publish) ->
+                            link.resumed ? withIdentifiers(publish, List.of()) : publish);
             case "returns to the old identifier" ->
-                    onDelivery(
-                            (_, publish) ->
-                                    withIdentifiers(
-                                            publish,
-                                            List.of(
-                                                    1,
-                                                    is(publish, "A1") || is(publish, "A3")
-                                                            ? 2
-                                                            : 3)));
+                    onDelivery((_, publish) ->
+                            withIdentifiers(
+                                    publish,
+                                    List.of(1, is(publish, "A1") || is(publish, "A3") ? 2 : 3)));
             case "mislabels copies" -> twoCopies(1, 1);
             case "sends a copy per subscription" -> twoCopies(1, 2);
             default -> throw new IllegalArgumentException(name);
@@ -144,9 +131,8 @@ final class Faults {
     }
 
     private static Fault onIdentifiers(UnaryOperator<List<Integer>> change) {
-        return onDelivery(
-                (_, publish) ->
-                        withIdentifiers(publish, change.apply(Packets.identifiers(publish))));
+        return onDelivery((_, publish) ->
+                withIdentifiers(publish, change.apply(Packets.identifiers(publish))));
     }
 
     private static Fault onFilter(UnaryOperator<String> change) {
@@ -195,11 +181,10 @@ final class Faults {
     }
 
     private static Fault twoCopies(int first, int second) {
-        return onDelivery(
-                (link, publish) -> {
-                    link.inject(withIdentifiers(publish, List.of(first)));
-                    return withIdentifiers(publish, List.of(second));
-                });
+        return onDelivery((link, publish) -> {
+            link.inject(withIdentifiers(publish, List.of(first)));
+            return withIdentifiers(publish, List.of(second));
+        });
     }
 
     private static @Nullable MqttMessage swap(Link link, MqttPublishMessage publish) {
@@ -229,10 +214,8 @@ final class Faults {
     private static MqttPublishMessage withIdentifiers(
             MqttPublishMessage publish, List<Integer> identifiers) {
         MqttProperties properties = new MqttProperties();
-        identifiers.forEach(
-                id ->
-                        properties.add(
-                                new IntegerProperty(MqttProperties.SUBSCRIPTION_IDENTIFIER, id)));
+        identifiers.forEach(id ->
+                properties.add(new IntegerProperty(MqttProperties.SUBSCRIPTION_IDENTIFIER, id)));
         return withHeader(publish, Packets.packetId(publish), properties);
     }
 

@@ -55,21 +55,17 @@ class QualifyCommandIT {
                     .containsExactly("first", "retransmission");
             assertThat(run.check("selection").path("records").valueStream())
                     .hasSize(64)
-                    .allSatisfy(
-                            trace ->
-                                    assertThat(
-                                                    Stream.of(
-                                                                    "received",
-                                                                    "prepared",
-                                                                    "committed",
-                                                                    "acknowledged")
-                                                            .map(
-                                                                    step ->
-                                                                            trace.required(
-                                                                                            step
-                                                                                                    + "-micros")
-                                                                                    .longValue()))
-                                            .isSorted());
+                    .allSatisfy(trace ->
+                            assertThat(
+                                            Stream.of(
+                                                            "received",
+                                                            "prepared",
+                                                            "committed",
+                                                            "acknowledged")
+                                                    .map(step ->
+                                                            trace.required(step + "-micros")
+                                                                    .longValue()))
+                                    .isSorted());
             assertThat(
                             run.file("packets.jsonl")
                                     .lines()

@@ -166,18 +166,16 @@ class DisasterRecoveryIT {
         eventually().until(() -> cluster.node("n1").isRunning());
 
         eventually()
-                .untilAsserted(
-                        () ->
-                                assertThat(cluster.ready("n1").text())
-                                        .contains("waiting for the sessions of n2, n3;"));
+                .untilAsserted(() ->
+                        assertThat(cluster.ready("n1").text())
+                                .contains("waiting for the sessions of n2, n3;"));
         assertThat(fleet.publish(cluster.node("n1"))).isFalse();
 
         run("Give up a node", "n3", cluster.url("n1"));
         eventually()
-                .untilAsserted(
-                        () ->
-                                assertThat(cluster.ready("n1").text())
-                                        .contains("waiting for the sessions of n2;"));
+                .untilAsserted(() ->
+                        assertThat(cluster.ready("n1").text())
+                                .contains("waiting for the sessions of n2;"));
     }
 
     @Test

@@ -47,14 +47,13 @@ final class Fleet implements AutoCloseable {
                 """,
                 Map.of("ADMIN", cluster.url("n1")));
         cluster.running()
-                .forEach(
-                        node -> {
-                            try (RawClient device = RawClient.connect(node.port())) {
-                                device.connect(persistent("device-" + node.name));
-                                device.subscribe(TOPIC, 1);
-                                device.leave();
-                            }
-                        });
+                .forEach(node -> {
+                    try (RawClient device = RawClient.connect(node.port())) {
+                        device.connect(persistent("device-" + node.name));
+                        device.subscribe(TOPIC, 1);
+                        device.leave();
+                    }
+                });
         publishAtEveryNode();
     }
 
@@ -70,23 +69,21 @@ final class Fleet implements AutoCloseable {
         traffic =
                 Thread.ofPlatform()
                         .daemon()
-                        .start(
-                                () -> {
-                                    for (int round = 0;
-                                            round < MAX_ROUNDS
-                                                    && !Thread.currentThread().isInterrupted();
-                                            round++) {
-                                        String device = devices.get(round % devices.size());
-                                        for (ClusterNode node : cluster.running()) {
-                                            publish(node);
-                                        }
-                                        cluster.running().stream()
-                                                .skip(round / devices.size() % 2)
-                                                .findFirst()
-                                                .ifPresent(node -> resume(node, device));
-                                        Await.elapsed(Duration.ofMillis(100));
-                                    }
-                                });
+                        .start(() -> {
+                            for (int round = 0;
+                                    round < MAX_ROUNDS && !Thread.currentThread().isInterrupted();
+                                    round++) {
+                                String device = devices.get(round % devices.size());
+                                for (ClusterNode node : cluster.running()) {
+                                    publish(node);
+                                }
+                                cluster.running().stream()
+                                        .skip(round / devices.size() % 2)
+                                        .findFirst()
+                                        .ifPresent(node -> resume(node, device));
+                                Await.elapsed(Duration.ofMillis(100));
+                            }
+                        });
     }
 
     boolean publish(ClusterNode node) {
@@ -139,20 +136,18 @@ final class Fleet implements AutoCloseable {
     void assertSessionWhole(String device) {
         eventually()
                 .pollInSameThread()
-                .until(
-                        () -> {
-                            try (RawClient client = RawClient.connect(anyNode().port())) {
-                                Received connack =
-                                        client.level(5).send(persistent(device)).read(PATIENCE);
-                                if (connack.code() == 0) {
-                                    assertThat(connack.sessionPresent())
-                                            .as(device + " is present")
-                                            .isTrue();
-                                    receiveAll(client);
-                                }
-                                return connack.code() == 0;
-                            }
-                        });
+                .until(() -> {
+                    try (RawClient client = RawClient.connect(anyNode().port())) {
+                        Received connack = client.level(5).send(persistent(device)).read(PATIENCE);
+                        if (connack.code() == 0) {
+                            assertThat(connack.sessionPresent())
+                                    .as(device + " is present")
+                                    .isTrue();
+                            receiveAll(client);
+                        }
+                        return connack.code() == 0;
+                    }
+                });
     }
 
     private ClusterNode anyNode() {

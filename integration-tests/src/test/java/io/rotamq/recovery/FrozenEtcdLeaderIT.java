@@ -63,14 +63,13 @@ class FrozenEtcdLeaderIT {
 
             frozen.disk().heal();
             eventually()
-                    .untilAsserted(
-                            () ->
-                                    assertThat(
-                                                    others.getFirst()
-                                                            .cluster()
-                                                            .at("/etcd/members")
-                                                            .findValuesAsString("state"))
-                                            .containsOnly("serving"));
+                    .untilAsserted(() ->
+                            assertThat(
+                                            others.getFirst()
+                                                    .cluster()
+                                                    .at("/etcd/members")
+                                                    .findValuesAsString("state"))
+                                    .containsOnly("serving"));
             publishers.awaitProgress();
         }
         assertThat(leasesLost(others)).isEqualTo(lostBefore);
@@ -90,21 +89,19 @@ class FrozenEtcdLeaderIT {
 
     private void awaitNewSubscriber(ClusterNode node) {
         eventually()
-                .untilAsserted(
-                        () -> {
-                            try (RawClient client = node.client(ConnectPacket.v5(Fresh.id()))) {
-                                client.subscribe(Fresh.id(), 1);
-                            }
-                        });
+                .untilAsserted(() -> {
+                    try (RawClient client = node.client(ConnectPacket.v5(Fresh.id()))) {
+                        client.subscribe(Fresh.id(), 1);
+                    }
+                });
     }
 
     private static void awaitResumed(ClusterNode node, ConnectPacket session) {
         eventually()
-                .untilAsserted(
-                        () -> {
-                            try (RawClient returned = node.open()) {
-                                assertThat(returned.connect(session).sessionPresent()).isTrue();
-                            }
-                        });
+                .untilAsserted(() -> {
+                    try (RawClient returned = node.open()) {
+                        assertThat(returned.connect(session).sessionPresent()).isTrue();
+                    }
+                });
     }
 }

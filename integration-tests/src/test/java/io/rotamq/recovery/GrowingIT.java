@@ -138,10 +138,9 @@ class GrowingIT {
                     .atMost(TestCluster.PATIENCE.multipliedBy(3))
                     .pollInterval(Duration.ofMillis(50))
                     .ignoreExceptions()
-                    .untilAsserted(
-                            () ->
-                                    assertThat(http.send(request, BodyHandlers.ofString()).body())
-                                            .matches(pattern));
+                    .untilAsserted(() ->
+                            assertThat(http.send(request, BodyHandlers.ofString()).body())
+                                    .matches(pattern));
         }
     }
 
@@ -280,10 +279,9 @@ class GrowingIT {
                 .contains("Made 3 changes");
 
         eventually()
-                .untilAsserted(
-                        () ->
-                                assertThat(Cli.output("export", "--admin", cluster.url("n2")))
-                                        .isEqualTo(edited));
+                .untilAsserted(() ->
+                        assertThat(Cli.output("export", "--admin", cluster.url("n2")))
+                                .isEqualTo(edited));
         assertThat(Cli.output("apply", file, "--prune", "--admin", cluster.url("n2")))
                 .isEqualTo("Nothing to change.\n");
     }

@@ -29,11 +29,10 @@ class RecoveredIdsIT {
     private final List<String> streamIds = new CopyOnWriteArrayList<>();
     private final Gate<Transaction> gate =
             Gate.streamPosition(new MemoryStore())
-                    .build(
-                            (event, _) -> {
-                                streamIds.add(StreamPosition.of(event.message()).streamId());
-                                applied.add(event.text());
-                            });
+                    .build((event, _) -> {
+                        streamIds.add(StreamPosition.of(event.message()).streamId());
+                        applied.add(event.text());
+                    });
 
     @TempDir private Path directory;
 

@@ -69,10 +69,9 @@ class SlowDiskIT {
 
     private void awaitOtherLeaders(ClusterNode than) {
         eventually()
-                .untilAsserted(
-                        () ->
-                                assertThat(slotLeaders(others(than).getFirst()))
-                                        .doesNotContain(than.name, ""));
+                .untilAsserted(() ->
+                        assertThat(slotLeaders(others(than).getFirst()))
+                                .doesNotContain(than.name, ""));
     }
 
     @Test
@@ -113,28 +112,24 @@ class SlowDiskIT {
 
             device.readUntilClosed(RecoveryCluster.PATIENCE);
             eventually()
-                    .untilAsserted(
-                            () -> {
-                                try (RawClient returned = other.open()) {
-                                    assertThat(returned.connect(session).sessionPresent()).isTrue();
-                                }
-                            });
+                    .untilAsserted(() -> {
+                        try (RawClient returned = other.open()) {
+                            assertThat(returned.connect(session).sessionPresent()).isTrue();
+                        }
+                    });
             publishers.awaitProgress();
 
             frozen.disk().heal();
             eventually()
                     .ignoreExceptions()
-                    .until(
-                            () ->
-                                    frozen.admin()
-                                                    .ready()
-                                                    .text()
-                                                    .matches(
-                                                            "(?s)degraded: the disk [^;]* was"
-                                                                    + " slow[^;]*")
-                                            && other.cluster()
-                                                    .at("/replication/settled")
-                                                    .asBoolean());
+                    .until(() ->
+                            frozen.admin()
+                                            .ready()
+                                            .text()
+                                            .matches(
+                                                    "(?s)degraded: the disk [^;]* was"
+                                                            + " slow[^;]*")
+                                    && other.cluster().at("/replication/settled").asBoolean());
             assertThat(slotLeaders(other)).doesNotContain(frozen.name);
             assertThat(frozen.cluster().at("/replication/set-aside")).isEmpty();
         }
@@ -181,10 +176,9 @@ class SlowDiskIT {
 
     private static void awaitSyncsOf(Admin admin, double seconds) {
         eventually()
-                .until(
-                        () ->
-                                admin.metric("rotamq_disk_slow") == 1
-                                        && admin.metric("rotamq_disk_sync_seconds") > seconds);
+                .until(() ->
+                        admin.metric("rotamq_disk_slow") == 1
+                                && admin.metric("rotamq_disk_sync_seconds") > seconds);
     }
 
     @Test

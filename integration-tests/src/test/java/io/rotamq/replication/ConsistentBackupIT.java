@@ -148,10 +148,9 @@ class ConsistentBackupIT {
         // All at once, as a schedule that every node has would take them.
         List<CompletableFuture<BackedUp>> taken =
                 NAMES.stream()
-                        .map(
-                                node ->
-                                        CompletableFuture.supplyAsync(
-                                                () -> backUp(node), Thread.ofVirtual()::start))
+                        .map(node ->
+                                CompletableFuture.supplyAsync(
+                                        () -> backUp(node), Thread.ofVirtual()::start))
                         .toList();
 
         assertThat(taken.stream().map(CompletableFuture::join))
@@ -197,13 +196,12 @@ class ConsistentBackupIT {
     @Tag("full")
     void soDoesEveryStoreOfABackupThatOneNodeCopiedByItself() throws Exception {
         Path backup = directory.resolve("backup-b");
-        loseAllDisksAfter(
-                () -> {
-                    backUp("b"); // which waits until its replicas have every commit
-                    assertThatCode(() -> DurableFiles.delete(backup)).doesNotThrowAnyException();
-                    nodes.get("b").store.backup(backup);
-                    ReplicaCopies.write(nodes.get("b").replication, backup);
-                });
+        loseAllDisksAfter(() -> {
+            backUp("b"); // which waits until its replicas have every commit
+            assertThatCode(() -> DurableFiles.delete(backup)).doesNotThrowAnyException();
+            nodes.get("b").store.backup(backup);
+            ReplicaCopies.write(nodes.get("b").replication, backup);
+        });
 
         assertRestoresOnA();
     }

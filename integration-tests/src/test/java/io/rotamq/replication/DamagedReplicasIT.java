@@ -69,11 +69,10 @@ class DamagedReplicasIT {
         nodes.start("a");
         Path aside = directory.resolve("a/replication/damaged");
         eventually()
-                .untilAsserted(
-                        () ->
-                                assertThat(DurableFiles.list(aside))
-                                        .map(group -> group.getFileName().toString())
-                                        .containsExactly("node-a", "node-b", "slot-0", "slot-1"));
+                .untilAsserted(() ->
+                        assertThat(DurableFiles.list(aside))
+                                .map(group -> group.getFileName().toString())
+                                .containsExactly("node-a", "node-b", "slot-0", "slot-1"));
         nodes.awaitSettled();
 
         assertThat(nodes.get("a").replication.problem()).isEmpty();
@@ -114,11 +113,10 @@ class DamagedReplicasIT {
         startThree();
 
         eventually()
-                .until(
-                        () ->
-                                nodes.get("c").replication.status().groups().stream()
-                                        .flatMap(group -> group.replicas().stream())
-                                        .allMatch(replica -> replica.lag() == 0));
+                .until(() ->
+                        nodes.get("c").replication.status().groups().stream()
+                                .flatMap(group -> group.replicas().stream())
+                                .allMatch(replica -> replica.lag() == 0));
         nodes.stop("a", "b");
         for (String node : List.of("a", "b")) {
             flip(file(files(node, "slot-0"), "log_(inprogress_0|0-\\d+)"), 12);

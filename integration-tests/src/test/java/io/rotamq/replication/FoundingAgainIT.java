@@ -166,13 +166,9 @@ class FoundingAgainIT {
         any().slots().require(new Slots.Demand(SLOTS + 1, true));
         eventually().until(held::isDone);
         eventually()
-                .until(
-                        () ->
-                                nodes.running.values().stream()
-                                        .allMatch(
-                                                each ->
-                                                        find(each.replication, NEW_SLOT)
-                                                                .isPresent()));
+                .until(() ->
+                        nodes.running.values().stream()
+                                .allMatch(each -> find(each.replication, NEW_SLOT).isPresent()));
         return record(NEW_SLOT);
     }
 

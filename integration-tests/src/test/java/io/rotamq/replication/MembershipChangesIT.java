@@ -148,10 +148,9 @@ class MembershipChangesIT {
         eventually().until(() -> nodes.get("a").led.size() == 1 && nodes.get("b").led.size() == 1);
         assertThat(nodes.get("b").replication.remove("a", false)).isEqualTo(new Removal.Accepted());
         eventually()
-                .until(
-                        () ->
-                                nodes.get("b").replication.status().nodes().getFirst().state()
-                                        == ReplicationStatus.NodeState.REMOVED);
+                .until(() ->
+                        nodes.get("b").replication.status().nodes().getFirst().state()
+                                == ReplicationStatus.NodeState.REMOVED);
         nodes.stop("a");
         nodes.assertSlotsHold("first");
 
@@ -287,10 +286,9 @@ class MembershipChangesIT {
         adopt("a").complete();
 
         eventually()
-                .until(
-                        () ->
-                                b.status().groups().stream()
-                                        .noneMatch(group -> group.name().equals("node-a")));
+                .until(() ->
+                        b.status().groups().stream()
+                                .noneMatch(group -> group.name().equals("node-a")));
         nodes.stop("b");
         nodes.assertSlotsHold("first");
     }
@@ -302,18 +300,11 @@ class MembershipChangesIT {
         nodes.putInSlots("second");
         put(nodes.get("a").store, "own");
         eventually()
-                .until(
-                        () ->
-                                nodes.running.values().stream()
-                                        .flatMap(
-                                                member ->
-                                                        member
-                                                                .replication
-                                                                .status()
-                                                                .groups()
-                                                                .stream())
-                                        .flatMap(group -> group.replicas().stream())
-                                        .allMatch(replica -> replica.lag() == 0));
+                .until(() ->
+                        nodes.running.values().stream()
+                                .flatMap(member -> member.replication.status().groups().stream())
+                                .flatMap(group -> group.replicas().stream())
+                                .allMatch(replica -> replica.lag() == 0));
         nodes.stop("b", "c");
         Path backup = backUp("a");
         nodes.stop("a");

@@ -51,11 +51,10 @@ class ReplicaHealthIT {
         start("b", "storage.reserve=1024GiB");
 
         eventually()
-                .untilAsserted(
-                        () ->
-                                assertThat(ready("a").text())
-                                        .contains("the disk of b, which holds a replica")
-                                        .doesNotContain("0 bytes"));
+                .untilAsserted(() ->
+                        assertThat(ready("a").text())
+                                .contains("the disk of b, which holds a replica")
+                                .doesNotContain("0 bytes"));
         assertThat(ready("b").text()).contains("the disk of " + directory.resolve("b"));
     }
 
@@ -93,10 +92,9 @@ class ReplicaHealthIT {
 
     private void awaitHealthy() {
         eventually()
-                .untilAsserted(
-                        () ->
-                                assertThat(running.keySet().stream().map(this::caughtUp))
-                                        .containsOnly(new Admin.Ready(200, "ready")));
+                .untilAsserted(() ->
+                        assertThat(running.keySet().stream().map(this::caughtUp))
+                                .containsOnly(new Admin.Ready(200, "ready")));
     }
 
     private Admin.Ready ready(String node) {
@@ -113,10 +111,8 @@ class ReplicaHealthIT {
 
     private void startTogether(String... nodes) {
         Stream.of(nodes)
-                .map(
-                        node ->
-                                CompletableFuture.runAsync(
-                                        () -> start(node), Thread.ofPlatform()::start))
+                .map(node ->
+                        CompletableFuture.runAsync(() -> start(node), Thread.ofPlatform()::start))
                 .toList()
                 .forEach(CompletableFuture::join);
     }

@@ -77,11 +77,9 @@ class ReplicatedBrokerIT {
             assertThat(admin.metric("rotamq_replication_groups_under_replicated")).isEqualTo(1);
             try (TestBroker _ = node("b")) {
                 eventually()
-                        .untilAsserted(
-                                () ->
-                                        assertThat(cluster(admin, "status").out())
-                                                .containsPattern(
-                                                        "node-a +a +\\d+ +a in-sync, b in-sync"));
+                        .untilAsserted(() ->
+                                assertThat(cluster(admin, "status").out())
+                                        .containsPattern("node-a +a +\\d+ +a in-sync, b in-sync"));
                 assertThat(a.client(device).receive().text()).isEqualTo("queued");
                 assertNeedsAClientCertificate(admin, own);
 

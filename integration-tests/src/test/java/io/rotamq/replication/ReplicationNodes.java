@@ -186,12 +186,11 @@ final class ReplicationNodes implements AutoCloseable {
 
     void awaitSettled() {
         eventually()
-                .untilAsserted(
-                        () ->
-                                assertThat(
-                                                running.values().stream()
-                                                        .map(member -> member.replication.status()))
-                                        .allMatch(ReplicationStatus::settled));
+                .untilAsserted(() ->
+                        assertThat(
+                                        running.values().stream()
+                                                .map(member -> member.replication.status()))
+                                .allMatch(ReplicationStatus::settled));
     }
 
     Store slot(int slot) {
@@ -214,15 +213,12 @@ final class ReplicationNodes implements AutoCloseable {
 
     void assertSlotsHold(String... keys) {
         IntStream.range(0, SLOTS)
-                .forEach(
-                        slot ->
-                                assertThat(
-                                                eventually()
-                                                        .ignoreException(StoreException.class)
-                                                        .until(
-                                                                () -> keys(slot(slot)),
-                                                                Objects::nonNull))
-                                        .containsExactlyInAnyOrder(keys));
+                .forEach(slot ->
+                        assertThat(
+                                        eventually()
+                                                .ignoreException(StoreException.class)
+                                                .until(() -> keys(slot(slot)), Objects::nonNull))
+                                .containsExactlyInAnyOrder(keys));
     }
 
     static void put(Store store, String key) {

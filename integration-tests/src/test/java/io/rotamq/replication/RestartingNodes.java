@@ -155,11 +155,10 @@ final class RestartingNodes implements AutoCloseable {
         for (String name : names) {
             Node node = nodes.remove(name);
             eventually()
-                    .until(
-                            () -> {
-                                node.replication.running().ifPresent(each -> each.cancelOpening());
-                                return !node.starting.isAlive();
-                            });
+                    .until(() -> {
+                        node.replication.running().ifPresent(each -> each.cancelOpening());
+                        return !node.starting.isAlive();
+                    });
             node.replication.close();
             if (node.store != null) {
                 node.store.close();
@@ -218,20 +217,17 @@ final class RestartingNodes implements AutoCloseable {
     void awaitSettled() {
         eventually()
                 .atMost(Duration.ofMinutes(2))
-                .untilAsserted(
-                        () -> {
-                            assertThat(nodes).hasSize(3);
-                            for (Node node : nodes.values()) {
-                                assertThat(node.refusal).isNull();
-                                assertThat(node.store).as(problem(node.name)).isNotNull();
-                                assertThat(problem(node.name)).isEmpty();
-                                assertThat(node.replication.running())
-                                        .hasValueSatisfying(
-                                                each ->
-                                                        assertThat(each.status().settled())
-                                                                .isTrue());
-                            }
-                        });
+                .untilAsserted(() -> {
+                    assertThat(nodes).hasSize(3);
+                    for (Node node : nodes.values()) {
+                        assertThat(node.refusal).isNull();
+                        assertThat(node.store).as(problem(node.name)).isNotNull();
+                        assertThat(problem(node.name)).isEmpty();
+                        assertThat(node.replication.running())
+                                .hasValueSatisfying(
+                                        each -> assertThat(each.status().settled()).isTrue());
+                    }
+                });
     }
 
     @Override

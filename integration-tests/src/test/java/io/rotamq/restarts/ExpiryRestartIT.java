@@ -155,11 +155,10 @@ class ExpiryRestartIT extends Restarted {
         // On a slow machine, some expire before the restart.
         long left = 600 - first.dropped(DropReason.EXPIRED);
         await().atMost(Duration.ofSeconds(20))
-                .untilAsserted(
-                        () -> {
-                            assertThat(broker().dropped(DropReason.EXPIRED)).isEqualTo(left);
-                            assertThat(broker().memoryUsed()).isZero();
-                        });
+                .untilAsserted(() -> {
+                    assertThat(broker().dropped(DropReason.EXPIRED)).isEqualTo(left);
+                    assertThat(broker().memoryUsed()).isZero();
+                });
         nothingMoreAt(back(lasting("away")));
         nothingMoreAt(back(lasting("queue")));
         nothingMoreAt(subscriber(ConnectPacket.v5("new"), topic + "/#", 1));

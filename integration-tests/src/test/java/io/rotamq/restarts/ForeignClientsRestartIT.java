@@ -74,19 +74,18 @@ class ForeignClientsRestartIT extends Restarted {
         }
         clients.values().forEach(client -> client.inbox().await(12));
         Await.elapsed(Duration.ofMillis(500)); // for what must not come
-        clients.forEach(
-                (kind, client) -> {
-                    for (String name : List.of("/plain", "/shared")) {
-                        String itsTopic = topic + "/" + kind + name;
-                        assertThat(payloads(client.inbox(), itsTopic, 2))
-                                .as(itsTopic)
-                                .isEqualTo(range("p", 1, 3));
-                        assertThat(payloads(client.inbox(), itsTopic, 1))
-                                .as(itsTopic)
-                                .isEqualTo(range("p", 4, 6));
-                    }
-                    client.close();
-                });
+        clients.forEach((kind, client) -> {
+            for (String name : List.of("/plain", "/shared")) {
+                String itsTopic = topic + "/" + kind + name;
+                assertThat(payloads(client.inbox(), itsTopic, 2))
+                        .as(itsTopic)
+                        .isEqualTo(range("p", 1, 3));
+                assertThat(payloads(client.inbox(), itsTopic, 1))
+                        .as(itsTopic)
+                        .isEqualTo(range("p", 4, 6));
+            }
+            client.close();
+        });
     }
 
     /** Of one QoS: some clients show a QoS 2 message only when it is released. */

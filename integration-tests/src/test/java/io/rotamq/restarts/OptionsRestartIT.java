@@ -195,14 +195,8 @@ class OptionsRestartIT extends Restarted {
         assertThat(queued.stream().filter(Received::retain)).as("retain as published").hasSize(50);
         assertThat(queued.stream().filter(each -> !each.properties().users().isEmpty()))
                 .hasSize(50)
-                .allMatch(
-                        each ->
-                                new String(each.payload(), StandardCharsets.UTF_8)
-                                        .equals(
-                                                "queued "
-                                                        + each.properties()
-                                                                .users()
-                                                                .getFirst()
-                                                                .value()));
+                .allMatch(each ->
+                        new String(each.payload(), StandardCharsets.UTF_8)
+                                .equals("queued " + each.properties().users().getFirst().value()));
     }
 }

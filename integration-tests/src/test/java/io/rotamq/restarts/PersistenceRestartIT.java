@@ -85,15 +85,14 @@ class PersistenceRestartIT extends Restarted {
         List<Received> got = back(lasting("reader")).receive(count);
         assertThat(texts(got)).isEqualTo(range("p", 1, count));
         assertThat(got)
-                .allSatisfy(
-                        each -> {
-                            int number = Integer.parseInt(each.text().substring(2));
-                            assertThat(each.topic()).isEqualTo(topic + "/" + number % 3);
-                            assertThat(each.qos()).isEqualTo(1 + number % 2);
-                            assertThat(each.properties().users())
-                                    .extracting(pair -> pair.value())
-                                    .containsExactly(String.valueOf(number));
-                        });
+                .allSatisfy(each -> {
+                    int number = Integer.parseInt(each.text().substring(2));
+                    assertThat(each.topic()).isEqualTo(topic + "/" + number % 3);
+                    assertThat(each.qos()).isEqualTo(1 + number % 2);
+                    assertThat(each.properties().users())
+                            .extracting(pair -> pair.value())
+                            .containsExactly(String.valueOf(number));
+                });
     }
 
     /** Some before, some between two restarts, some after; the client returns in between. */

@@ -162,12 +162,8 @@ record LargestInputs(JsonNode document, String path, String method) {
         JsonNode fields = bodyFields();
         String name =
                 fields.propertyNames().stream()
-                        .filter(
-                                each ->
-                                        resolved(fields.get(each))
-                                                .path("type")
-                                                .toString()
-                                                .contains(type))
+                        .filter(each ->
+                                resolved(fields.get(each)).path("type").toString().contains(type))
                         .findFirst()
                         .or(() -> fields.propertyNames().stream().findFirst())
                         .orElse("name");

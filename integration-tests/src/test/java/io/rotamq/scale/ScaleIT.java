@@ -57,16 +57,15 @@ class ScaleIT {
         for (int tenth = 0; tenth < 10; tenth++) {
             int from = tenth * (count / 10);
             tenths.add(
-                    timed(
-                            () -> {
-                                for (int i = from; i < from + count / 10; i += BATCH) {
-                                    SubscribePacket packet = SubscribePacket.id(9);
-                                    for (int j = i; j < i + BATCH; j++) {
-                                        packet.filter(name.apply(j), 0);
-                                    }
-                                    client.subscribe(packet);
-                                }
-                            }));
+                    timed(() -> {
+                        for (int i = from; i < from + count / 10; i += BATCH) {
+                            SubscribePacket packet = SubscribePacket.id(9);
+                            for (int j = i; j < i + BATCH; j++) {
+                                packet.filter(name.apply(j), 0);
+                            }
+                            client.subscribe(packet);
+                        }
+                    }));
         }
         return tenths;
     }
@@ -136,14 +135,13 @@ class ScaleIT {
             List<Duration> tenths = new ArrayList<>();
             for (int tenth = 0; tenth < 10; tenth++) {
                 tenths.add(
-                        timed(
-                                () -> {
-                                    for (int i = 0; i < count / 10; i++) {
-                                        RawClient member = broker.v5();
-                                        member.subscribe(filter, 1);
-                                        members.add(member);
-                                    }
-                                }));
+                        timed(() -> {
+                            for (int i = 0; i < count / 10; i++) {
+                                RawClient member = broker.v5();
+                                member.subscribe(filter, 1);
+                                members.add(member);
+                            }
+                        }));
                 // Other traffic goes on meanwhile.
                 publisher.publish("else/" + topic, "m", 1);
                 other.receive();

@@ -185,13 +185,12 @@ class BalancingIT {
             List<String> published = new ArrayList<>();
             IntStream.range(0, 6)
                     .parallel()
-                    .forEach(
-                            i -> {
-                                try (HiveMq5 publisher = HiveMq5.connect(broker)) {
-                                    List<String> own = Payloads.of("p" + i, 200);
-                                    publisher.publishAll(topic + "/" + i, own, 1);
-                                }
-                            });
+                    .forEach(i -> {
+                        try (HiveMq5 publisher = HiveMq5.connect(broker)) {
+                            List<String> own = Payloads.of("p" + i, 200);
+                            publisher.publishAll(topic + "/" + i, own, 1);
+                        }
+                    });
             for (int i = 0; i < 6; i++) {
                 published.addAll(Payloads.of("p" + i, 200));
             }

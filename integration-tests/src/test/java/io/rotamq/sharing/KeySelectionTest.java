@@ -252,11 +252,10 @@ class KeySelectionTest {
             Received first = worker.delivery();
             all.stream()
                     .skip(1)
-                    .forEach(
-                            each -> {
-                                RawClient from = each.startsWith("p") ? p : q;
-                                from.publish(each.substring(2), each, 1);
-                            });
+                    .forEach(each -> {
+                        RawClient from = each.startsWith("p") ? p : q;
+                        from.publish(each.substring(2), each, 1);
+                    });
             List<String> free = new ArrayList<>();
             Received next = worker.poll(Payloads.QUIET);
             while (next != null) {

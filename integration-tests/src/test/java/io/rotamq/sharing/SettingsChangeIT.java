@@ -71,12 +71,11 @@ class SettingsChangeIT {
             Set<String> wanted = new HashSet<>(payloads);
             List<Integer> counts = new ArrayList<>();
             await().atMost(RawClient.PATIENCE)
-                    .until(
-                            () -> {
-                                counts.clear();
-                                workers.forEach(m -> counts.add(count(m, wanted)));
-                                return counts.stream().mapToInt(i -> i).sum() >= wanted.size();
-                            });
+                    .until(() -> {
+                        counts.clear();
+                        workers.forEach(m -> counts.add(count(m, wanted)));
+                        return counts.stream().mapToInt(i -> i).sum() >= wanted.size();
+                    });
             return (int) counts.stream().filter(count -> count > 0).count();
         }
 

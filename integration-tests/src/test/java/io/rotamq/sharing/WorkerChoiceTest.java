@@ -125,13 +125,12 @@ class WorkerChoiceTest extends BrokerFixture {
                     String filter = i % 2 == 0 ? branch : "$share/g/" + branch;
                     String sibling = topic + "/" + (round - 1) + "/x";
                     subscribing.add(
-                            threads.submit(
-                                    () -> {
-                                        barrier.await();
-                                        client.subscribe(filter, 0);
-                                        client.unsubscribe(sibling, "$share/g/" + sibling);
-                                        return null;
-                                    }));
+                            threads.submit(() -> {
+                                barrier.await();
+                                client.subscribe(filter, 0);
+                                client.unsubscribe(sibling, "$share/g/" + sibling);
+                                return null;
+                            }));
                 }
                 for (Future<?> each : subscribing) {
                     each.get();

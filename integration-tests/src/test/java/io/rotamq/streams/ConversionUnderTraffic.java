@@ -50,10 +50,8 @@ final class ConversionUnderTraffic {
                     .forEach(i -> workers.join(name + "-w" + i, ports.applyAsInt(i), 4));
             List<CompletableFuture<Void>> publishers =
                     IntStream.range(0, CLIENTS)
-                            .mapToObj(
-                                    i ->
-                                            CompletableFuture.runAsync(
-                                                    () -> publish(i, workers), THREADS))
+                            .mapToObj(i ->
+                                    CompletableFuture.runAsync(() -> publish(i, workers), THREADS))
                             .toList();
             workers.await(() -> workers.seen.size() > 50);
 

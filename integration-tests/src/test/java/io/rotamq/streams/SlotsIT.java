@@ -60,12 +60,9 @@ class SlotsIT {
             new StreamOperator(admin.url()).streams("update orders --slots 2");
 
             assertThat(admin.cluster()).contains("slot-1").doesNotContain("slot-2");
-            await().untilAsserted(
-                            () ->
-                                    assertThat(
-                                                    admin.metric(
-                                                            "rotamq_stream_slots{stream=\"orders\"}"))
-                                            .isEqualTo(2));
+            await().untilAsserted(() ->
+                    assertThat(admin.metric("rotamq_stream_slots{stream=\"orders\"}"))
+                            .isEqualTo(2));
             admin.backup(directory.resolve("backup"));
         }
         Cli.output(
@@ -76,13 +73,9 @@ class SlotsIT {
         try (TestBroker broker = node("restored", 6, "slots: 1, ")) {
             StreamOperator operator = StreamOperator.of(broker.admin());
             await().atMost(Duration.ofMinutes(2))
-                    .until(
-                            () ->
-                                    operator.http("GET", "/orders", "")
-                                                    .json()
-                                                    .path("slots-in-use")
-                                                    .asInt(0)
-                                            == 1);
+                    .until(() ->
+                            operator.http("GET", "/orders", "").json().path("slots-in-use").asInt(0)
+                                    == 1);
 
             assertThat(operator.streams("read orders")).isEqualTo(stored).hasLineCount(MESSAGES);
             assertThat(operator.attempt("update orders --slots 2").text())
@@ -120,20 +113,15 @@ class SlotsIT {
 
             StreamOperator after = new StreamOperator(first.admin().url());
             TestCluster.eventually()
-                    .until(
-                            () ->
-                                    after.http("GET", "/orders", "")
-                                                    .json()
-                                                    .path("slots-in-use")
-                                                    .asInt(0)
-                                            == 2);
+                    .until(() ->
+                            after.http("GET", "/orders", "").json().path("slots-in-use").asInt(0)
+                                    == 2);
             cluster.awaitSettled();
             TestCluster.eventually()
-                    .untilAsserted(
-                            () ->
-                                    assertThat(after.streams("read orders"))
-                                            .isEqualTo(stored)
-                                            .hasLineCount(MESSAGES));
+                    .untilAsserted(() ->
+                            assertThat(after.streams("read orders"))
+                                    .isEqualTo(stored)
+                                    .hasLineCount(MESSAGES));
         }
     }
 

@@ -73,12 +73,11 @@ class StreamDiskSpaceIT {
         await().atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofSeconds(1))
                 .ignoreExceptions()
-                .untilAsserted(
-                        () -> {
-                            for (String node : nodes) {
-                                assertThat(dataBytes(node)).as(node).isLessThan(MAX_LEFT_BYTES);
-                            }
-                        });
+                .untilAsserted(() -> {
+                    for (String node : nodes) {
+                        assertThat(dataBytes(node)).as(node).isLessThan(MAX_LEFT_BYTES);
+                    }
+                });
     }
 
     /** Without RocksDB's native library, which is unpacked into the store. */

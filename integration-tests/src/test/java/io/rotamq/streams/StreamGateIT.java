@@ -206,10 +206,9 @@ class StreamGateIT {
                 .containsExactly(
                         "aside/gap {\"key\":\"meter\",\"from\":1,\"to\":2}",
                         "aside/late {\"n\":1}");
-        ApiBroker.eventually(
-                () ->
-                        assertThat(rotamq("streams show old"))
-                                .contains("has rejected 1 late, 0 conflicting and 0 unreadable"));
+        ApiBroker.eventually(() ->
+                assertThat(rotamq("streams show old"))
+                        .contains("has rejected 1 late, 0 conflicting and 0 unreadable"));
     }
 
     @Test

@@ -157,10 +157,9 @@ class StreamsInClusterIT {
         assertThat(joiner.got).hasSizeBetween(120, 180);
         assertThat(workers.seen)
                 .hasSize(1_200 * SCALE + 600)
-                .allMatch(
-                        each ->
-                                each.worker().equals("joiner")
-                                        || each.worker().equals(owners.get(each.key())));
+                .allMatch(each ->
+                        each.worker().equals("joiner")
+                                || each.worker().equals(owners.get(each.key())));
     }
 
     @Test
@@ -422,20 +421,19 @@ class StreamsInClusterIT {
 
     private void awaitSpread(Long... partitions) {
         await().atMost(PATIENCE)
-                .untilAsserted(
-                        () ->
-                                assertThat(
-                                                subscription(0)
-                                                        .path("cursors")
-                                                        .valueStream()
-                                                        .collect(
-                                                                Collectors.groupingBy(
-                                                                        each ->
-                                                                                each.path(
-                                                                                        "active-consumer"),
-                                                                        Collectors.counting()))
-                                                        .values())
-                                        .containsExactlyInAnyOrder(partitions));
+                .untilAsserted(() ->
+                        assertThat(
+                                        subscription(0)
+                                                .path("cursors")
+                                                .valueStream()
+                                                .collect(
+                                                        Collectors.groupingBy(
+                                                                each ->
+                                                                        each.path(
+                                                                                "active-consumer"),
+                                                                Collectors.counting()))
+                                                .values())
+                                .containsExactlyInAnyOrder(partitions));
     }
 
     private JsonNode status(int node) {
@@ -469,10 +467,8 @@ class StreamsInClusterIT {
         send(
                 port,
                 range(from, from + 15).stream()
-                        .map(
-                                each ->
-                                        PublishPacket.of(
-                                                "archive/" + each, "x".repeat(1_024) + ":" + each))
+                        .map(each ->
+                                PublishPacket.of("archive/" + each, "x".repeat(1_024) + ":" + each))
                         .toList());
     }
 

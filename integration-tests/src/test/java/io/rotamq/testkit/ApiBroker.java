@@ -164,11 +164,10 @@ public final class ApiBroker implements AutoCloseable {
     }
 
     public void awaitValue(String path, String pointer, Object expected) {
-        eventually(
-                () ->
-                        assertThat(get(path).at(pointer).asString(""))
-                                .as(pointer)
-                                .isEqualTo(expected.toString()));
+        eventually(() ->
+                assertThat(get(path).at(pointer).asString(""))
+                        .as(pointer)
+                        .isEqualTo(expected.toString()));
     }
 
     /** The response to a request that an HTTP client would not send, up to its status. */

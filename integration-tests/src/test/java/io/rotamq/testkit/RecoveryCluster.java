@@ -146,23 +146,20 @@ public final class RecoveryCluster extends TestCluster {
 
     /** For traffic, under which a follower learns of each commit only with the next entry. */
     public void awaitInSync() {
-        awaitReplicas(
-                all ->
-                        assertThat(all.path("groups").findValuesAsString("state"))
-                                .containsOnly("in-sync"));
+        awaitReplicas(all ->
+                assertThat(all.path("groups").findValuesAsString("state")).containsOnly("in-sync"));
     }
 
     private void awaitReplicas(Consumer<JsonNode> assertion) {
         eventually()
                 .ignoreExceptions()
-                .untilAsserted(
-                        () -> {
-                            for (ClusterNode node : running()) {
-                                JsonNode replication = node.cluster().path("replication");
-                                assertThat(node.admin().ready().text()).startsWith("ready");
-                                assertThat(replication.path("settled").asBoolean()).isTrue();
-                                assertion.accept(replication);
-                            }
-                        });
+                .untilAsserted(() -> {
+                    for (ClusterNode node : running()) {
+                        JsonNode replication = node.cluster().path("replication");
+                        assertThat(node.admin().ready().text()).startsWith("ready");
+                        assertThat(replication.path("settled").asBoolean()).isTrue();
+                        assertion.accept(replication);
+                    }
+                });
     }
 }

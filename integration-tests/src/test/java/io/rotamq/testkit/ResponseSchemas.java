@@ -36,11 +36,10 @@ record ResponseSchemas(JsonNode document) {
                     .as(where)
                     .containsPattern(type(value));
             part.path("required")
-                    .forEach(
-                            name ->
-                                    assertThat(value.isNull() || value.has(name.asString()))
-                                            .as("%s has %s", where, name)
-                                            .isTrue());
+                    .forEach(name ->
+                            assertThat(value.isNull() || value.has(name.asString()))
+                                    .as("%s has %s", where, name)
+                                    .isTrue());
             part.path("properties").forEachEntry(properties::put);
             if (part.has("enum")) {
                 assertThat(part.path("enum").values()).as(where).contains(value);
@@ -51,12 +50,11 @@ record ResponseSchemas(JsonNode document) {
         }
         if (!properties.isEmpty()) {
             assertThat(value.propertyNames()).as(where).isSubsetOf(properties.keySet());
-            value.forEachEntry(
-                    (name, field) ->
-                            checkValue(
-                                    Objects.requireNonNull(properties.get(name)),
-                                    field,
-                                    where + "." + name));
+            value.forEachEntry((name, field) ->
+                    checkValue(
+                            Objects.requireNonNull(properties.get(name)),
+                            field,
+                            where + "." + name));
         }
     }
 

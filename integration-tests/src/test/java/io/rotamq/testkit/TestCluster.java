@@ -138,14 +138,10 @@ public class TestCluster implements AutoCloseable {
     public void awaitSettled() {
         eventually()
                 .ignoreExceptions()
-                .until(
-                        () ->
-                                running().stream()
-                                        .allMatch(
-                                                node ->
-                                                        node.cluster()
-                                                                .at("/replication/settled")
-                                                                .asBoolean()));
+                .until(() ->
+                        running().stream()
+                                .allMatch(node ->
+                                        node.cluster().at("/replication/settled").asBoolean()));
     }
 
     /** SIGKILL for each of these processes. */

@@ -154,18 +154,16 @@ final class GroupLeader {
         }
         return wanted.stream()
                 .limit(mayStay ? 1 : wanted.size())
-                .filter(
-                        peer ->
-                                !peer.equals(local.id())
-                                        && voters.contains(peer)
-                                        && working.contains(peer)
-                                        && canLead(peer, name)
-                                        && !(eligible && isPoorlyConnected(peer, name)))
-                .filter(
-                        peer ->
-                                transferBackoff.hasElapsed()
-                                        && replica.lag().getOrDefault(peer, Long.MAX_VALUE)
-                                                <= Replica.IN_SYNC_LAG)
+                .filter(peer ->
+                        !peer.equals(local.id())
+                                && voters.contains(peer)
+                                && working.contains(peer)
+                                && canLead(peer, name)
+                                && !(eligible && isPoorlyConnected(peer, name)))
+                .filter(peer ->
+                        transferBackoff.hasElapsed()
+                                && replica.lag().getOrDefault(peer, Long.MAX_VALUE)
+                                        <= Replica.IN_SYNC_LAG)
                 .findFirst();
     }
 
@@ -259,11 +257,10 @@ final class GroupLeader {
         // A request is done once the peer has gained, or if damaged lost, its vote.
         Set<String> joining =
                 group.joining().stream()
-                        .filter(
-                                peer ->
-                                        configuration.voters().contains(peer)
-                                                        == group.voters().contains(peer)
-                                                && local.topology().live().contains(peer))
+                        .filter(peer ->
+                                configuration.voters().contains(peer)
+                                                == group.voters().contains(peer)
+                                        && local.topology().live().contains(peer))
                         .collect(Collectors.toSet());
         return new GroupRecord(
                 group.name(),
@@ -285,17 +282,13 @@ final class GroupLeader {
         Map<String, Long> lag = replica.lag();
         Set<String> lagging = new HashSet<>(voters);
         lagging.remove(local.id());
-        lagging.removeIf(
-                peer ->
-                        responsive.contains(peer)
-                                && lag.getOrDefault(peer, 0L) <= Replica.IN_SYNC_LAG);
+        lagging.removeIf(peer ->
+                responsive.contains(peer) && lag.getOrDefault(peer, 0L) <= Replica.IN_SYNC_LAG);
         behind.keySet().retainAll(lagging);
-        lagging.removeIf(
-                peer ->
-                        !group.lagging().contains(peer)
-                                && !behind.computeIfAbsent(
-                                                peer, _ -> new Interval(Duration.ofSeconds(1)))
-                                        .hasElapsed());
+        lagging.removeIf(peer ->
+                !group.lagging().contains(peer)
+                        && !behind.computeIfAbsent(peer, _ -> new Interval(Duration.ofSeconds(1)))
+                                .hasElapsed());
         return lagging;
     }
 

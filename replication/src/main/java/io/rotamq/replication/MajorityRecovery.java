@@ -44,10 +44,8 @@ public final class MajorityRecovery {
     /** Whether some group has replicas left, but too few to elect a leader ever again. */
     static boolean isNeeded(Topology topology) {
         return topology.groups().values().stream()
-                .anyMatch(
-                        group ->
-                                !topology.isVacant(group.name())
-                                        && topology.hasLostMajority(group));
+                .anyMatch(group ->
+                        !topology.isVacant(group.name()) && topology.hasLostMajority(group));
     }
 
     /** Whether the node of that store has yet to carry out a request. */

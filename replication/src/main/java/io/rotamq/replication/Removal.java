@@ -26,9 +26,8 @@ public sealed interface Removal {
 
         long others =
                 topology.eligible().stream()
-                        .filter(
-                                other ->
-                                        !other.equals(peer) && topology.live().contains(other.id()))
+                        .filter(other ->
+                                !other.equals(peer) && topology.live().contains(other.id()))
                         .count();
         if (others == 0) {
             return new Refused("no other running node can take the replicas of " + peer.node());
@@ -40,11 +39,9 @@ public sealed interface Removal {
         }
         List<GroupName> onlyCopies =
                 topology.groups().values().stream()
-                        .filter(
-                                group ->
-                                        group.voters().contains(peer.id())
-                                                && Collections.disjoint(
-                                                        group.voters(), topology.live()))
+                        .filter(group ->
+                                group.voters().contains(peer.id())
+                                        && Collections.disjoint(group.voters(), topology.live()))
                         .map(GroupRecord::name)
                         .toList();
         return force || onlyCopies.isEmpty()

@@ -135,11 +135,10 @@ public record ReplicaBackup(
         Map<GroupName, GroupRecord> groups = records.topology().groups();
         return copies.keySet().stream()
                 .filter(name -> !groups.containsKey(name) || groups.get(name).isDropped())
-                .flatMap(
-                        name ->
-                                name instanceof GroupName.NodeStore(String owner)
-                                        ? Stream.of(owner)
-                                        : Stream.empty())
+                .flatMap(name ->
+                        name instanceof GroupName.NodeStore(String owner)
+                                ? Stream.of(owner)
+                                : Stream.empty())
                 .toList();
     }
 

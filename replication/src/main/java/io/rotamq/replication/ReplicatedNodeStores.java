@@ -240,11 +240,10 @@ final class ReplicatedNodeStores implements NodeStores {
     public Set<String> adoptable() {
         // After a restore, the owner of a store need not be a peer.
         return local.topology().groups().keySet().stream()
-                .flatMap(
-                        name ->
-                                name instanceof GroupName.NodeStore(String owner)
-                                        ? Stream.of(owner)
-                                        : Stream.empty())
+                .flatMap(name ->
+                        name instanceof GroupName.NodeStore(String owner)
+                                ? Stream.of(owner)
+                                : Stream.empty())
                 .filter(node -> adoptableReplica(node) != null)
                 .collect(Collectors.toSet());
     }

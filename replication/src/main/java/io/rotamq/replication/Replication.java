@@ -106,12 +106,11 @@ public final class Replication implements AutoCloseable {
         while (!cancelled && !Thread.currentThread().isInterrupted()) {
             boolean ready =
                     new Interval(PROGRESS)
-                            .await(
-                                    () ->
-                                            cancelled
-                                                    || coordinator.conflict() != null
-                                                    || (coordinator.unregistered().isEmpty()
-                                                            && local.ledReplica(name) != null));
+                            .await(() ->
+                                    cancelled
+                                            || coordinator.conflict() != null
+                                            || (coordinator.unregistered().isEmpty()
+                                                    && local.ledReplica(name) != null));
             checkCluster();
             RocksDbStore store = ready ? stores.tryOpenOwn(this::reportSeeding) : null;
             if (store != null) {
@@ -193,10 +192,8 @@ public final class Replication implements AutoCloseable {
      */
     public void awaitCluster() throws ClusterConflictException {
         new Interval(PROGRESS)
-                .await(
-                        () ->
-                                coordinator.conflict() != null
-                                        || coordinator.unregistered().isEmpty());
+                .await(() ->
+                        coordinator.conflict() != null || coordinator.unregistered().isEmpty());
         checkCluster();
     }
 

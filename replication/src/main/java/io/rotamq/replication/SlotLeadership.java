@@ -205,10 +205,8 @@ final class SlotLeadership implements Slots, AutoCloseable {
         Replica replica = local.ledReplica(slot);
         return replica != null
                 && replica.responsiveFollowers().stream()
-                        .anyMatch(
-                                peer ->
-                                        local.topology()
-                                                .reports(peer, PeerRecord.Flag.LEADS_SLOTS));
+                        .anyMatch(peer ->
+                                local.topology().reports(peer, PeerRecord.Flag.LEADS_SLOTS));
     }
 
     @Override

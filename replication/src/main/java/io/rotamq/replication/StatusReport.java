@@ -41,13 +41,9 @@ final class StatusReport {
                 !slots.isServing()
                         || (topology.slots() > 0
                                 && topology.slotNames().stream()
-                                        .allMatch(
-                                                slot ->
-                                                        slots.isOpen(slot)
-                                                                == local.id()
-                                                                        .equals(
-                                                                                local.leader(
-                                                                                        slot))));
+                                        .allMatch(slot ->
+                                                slots.isOpen(slot)
+                                                        == local.id().equals(local.leader(slot))));
         boolean settled =
                 slotsOpen
                         && topology.live().contains(local.id())
@@ -102,14 +98,13 @@ final class StatusReport {
                         : leader.equals(local.id()) ? Set.of() : group.lagging();
         List<Member> members =
                 group.peers().stream()
-                        .map(
-                                peer ->
-                                        member(
-                                                group,
-                                                peer,
-                                                up.contains(peer),
-                                                lagging.contains(peer),
-                                                lag.getOrDefault(peer, -1L)))
+                        .map(peer ->
+                                member(
+                                        group,
+                                        peer,
+                                        up.contains(peer),
+                                        lagging.contains(peer),
+                                        lag.getOrDefault(peer, -1L)))
                         .toList();
         long inSync =
                 members.stream().filter(member -> member.state() == ReplicaState.IN_SYNC).count();

@@ -91,11 +91,10 @@ final class Dispatcher {
         } else if (!startScheduled) {
             // After the other jobs that have come with the same read.
             startScheduled = true;
-            loop.execute(
-                    () -> {
-                        startScheduled = false;
-                        startJobs();
-                    });
+            loop.execute(() -> {
+                startScheduled = false;
+                startJobs();
+            });
         }
     }
 

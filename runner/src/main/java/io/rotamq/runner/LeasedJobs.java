@@ -144,12 +144,11 @@ final class LeasedJobs implements ReceivedJob.Owner, Lease.Holder {
 
     @Override
     public void listRunning(BiConsumer<String, Boolean> each) {
-        byName.forEach(
-                (name, job) -> {
-                    if (!isWaiting(job)) {
-                        each.accept(name, job.run != null && (job.released || job.run.timedOut));
-                    }
-                });
+        byName.forEach((name, job) -> {
+            if (!isWaiting(job)) {
+                each.accept(name, job.run != null && (job.released || job.run.timedOut));
+            }
+        });
     }
 
     @Override

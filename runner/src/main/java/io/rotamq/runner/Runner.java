@@ -221,14 +221,13 @@ final class Runner implements AutoCloseable {
                     Connection.open(
                             group, endpoint, MAX_PACKET_BYTES, leasedJobs.patienceMillis, next);
             boolean resume = sessionSeconds > 0;
-            loop.execute(
-                    () -> {
-                        session = next;
-                        next.start(connection, endpoint, resume);
-                        if (status.draining) {
-                            next.drain();
-                        }
-                    });
+            loop.execute(() -> {
+                session = next;
+                next.start(connection, endpoint, resume);
+                if (status.draining) {
+                    next.drain();
+                }
+            });
             renewLoginUntilEnd(next, endpoint.password());
             SessionEnd end = next.ended.join();
             sessionSeconds = end.wasSubscribed() ? next.sessionSeconds : sessionSeconds;

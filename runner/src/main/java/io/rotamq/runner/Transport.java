@@ -79,11 +79,10 @@ final class Transport implements Lease.Link {
         connection.write(packet);
         if (!flushScheduled) {
             flushScheduled = true;
-            loop.execute(
-                    () -> {
-                        flushScheduled = false;
-                        connection.flush();
-                    });
+            loop.execute(() -> {
+                flushScheduled = false;
+                connection.flush();
+            });
         }
     }
 

@@ -211,11 +211,10 @@ final class WorkOptions {
                 Stream.of(WorkSettings.Type.values())
                         .filter(each -> each.label().equalsIgnoreCase(label))
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new IllegalArgumentException(
-                                                "--type must be shared, exclusive, failover or"
-                                                        + " key_shared"));
+                        .orElseThrow(() ->
+                                new IllegalArgumentException(
+                                        "--type must be shared, exclusive, failover or"
+                                                + " key_shared"));
         OptionValues.require(
                 routingKey == null || asked == WorkSettings.Type.KEY_SHARED,
                 "--routing-key needs --type key_shared");

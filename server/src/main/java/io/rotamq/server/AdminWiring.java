@@ -226,11 +226,10 @@ final class AdminWiring {
     void monitor(DiskMonitor disk) {
         measure(disk);
         diskProblem = disk::problem;
-        addAll(
-                nodes -> {
-                    disk.connect(nodes);
-                    return List.of();
-                });
+        addAll(nodes -> {
+            disk.connect(nodes);
+            return List.of();
+        });
     }
 
     /** The nodes that should run and cannot be reached; none before {@link #start}. */
@@ -314,12 +313,11 @@ final class AdminWiring {
         sources.add(new GroupMetrics(groups));
         sources.add(new TransportMetrics(loops));
         sources.add(new AdmissionMetrics(loops.admission()));
-        sources.add(
-                sink ->
-                        sink.gauge(
-                                "rotamq_waiting_limit_bytes",
-                                "The value of limits.memory",
-                                configuration.limits().memory()));
+        sources.add(sink ->
+                sink.gauge(
+                        "rotamq_waiting_limit_bytes",
+                        "The value of limits.memory",
+                        configuration.limits().memory()));
         sources.add(new StreamMetrics(streams));
         sources.add(new DelayedMetrics(node.streams().delayed()));
         sources.add(drain);

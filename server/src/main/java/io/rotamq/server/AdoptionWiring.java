@@ -181,11 +181,10 @@ final class AdoptionWiring implements Adoptions.Survivor, AdoptedNode.Starter {
             AtomicInteger done = new AtomicInteger();
             for (int i = 0; i < node.shards(); i++) {
                 Shard shard = node.shard(i);
-                shard.execute(
-                        () -> {
-                            done.addAndGet(shard.handOver() ? 1 : 0);
-                            ran.countDown();
-                        });
+                shard.execute(() -> {
+                    done.addAndGet(shard.handOver() ? 1 : 0);
+                    ran.countDown();
+                });
             }
             return ran.await(1, TimeUnit.SECONDS) && done.get() == node.shards();
         }
@@ -208,17 +207,14 @@ final class AdoptionWiring implements Adoptions.Survivor, AdoptedNode.Starter {
             membership.close();
             loops.stop(STOP);
             Shard first = adopter.shard(0);
-            first.execute(
-                    () -> {
-                        INHERITED.forEach(
-                                counter -> first.meter().add(counter, node.total(counter)));
-                        for (DropReason reason : DropReason.values()) {
-                            // Its losses were reported as they happened.
-                            first.meter()
-                                    .dropWithoutLoss(
-                                            reason, node.dropped(reason), LogSubject.NODE, null);
-                        }
-                    });
+            first.execute(() -> {
+                INHERITED.forEach(counter -> first.meter().add(counter, node.total(counter)));
+                for (DropReason reason : DropReason.values()) {
+                    // Its losses were reported as they happened.
+                    first.meter()
+                            .dropWithoutLoss(reason, node.dropped(reason), LogSubject.NODE, null);
+                }
+            });
         }
     }
 }

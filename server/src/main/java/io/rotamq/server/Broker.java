@@ -260,12 +260,8 @@ public final class Broker implements RunningBroker {
     public void onFenced(Runnable action) {
         CompletableFuture<Boolean> fenced = new CompletableFuture<>();
         var _ =
-                fenced.thenRun(
-                        () ->
-                                Thread.ofPlatform()
-                                        .name("rotamq-restart")
-                                        .daemon(false)
-                                        .start(action));
+                fenced.thenRun(() ->
+                        Thread.ofPlatform().name("rotamq-restart").daemon(false).start(action));
         ClusterReplication replication = membership == null ? null : membership.replication();
         if (replication != null) {
             replication.onFenced(() -> fenced.complete(true));

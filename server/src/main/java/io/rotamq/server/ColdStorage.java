@@ -149,13 +149,11 @@ final class ColdStorage implements AutoCloseable {
         }
         Map<String, ColdUsage> streams = new TreeMap<>();
         tier.usage().forEach((log, usage) -> streams.merge(streamOf(log), usage, ColdUsage::plus));
-        streams.forEach(
-                (name, usage) -> {
-                    MetricsSink ofStream = sink.with("stream", name);
-                    ofStream.gauge(
-                            "rotamq_cold_segments", "Segments in the cold tier", usage.segments());
-                    ofStream.gauge("rotamq_cold_bytes", "Bytes in the cold tier", usage.bytes());
-                });
+        streams.forEach((name, usage) -> {
+            MetricsSink ofStream = sink.with("stream", name);
+            ofStream.gauge("rotamq_cold_segments", "Segments in the cold tier", usage.segments());
+            ofStream.gauge("rotamq_cold_bytes", "Bytes in the cold tier", usage.bytes());
+        });
         sink.gauge(
                 "rotamq_cold_pending_deletions",
                 "Unused objects not yet deleted",

@@ -27,12 +27,11 @@ final class HandOver {
 
     private static boolean isComplete(Node node, Shards shards) {
         AtomicInteger done = new AtomicInteger();
-        shards.onEach(
-                shard -> {
-                    if (shard.handOver()) {
-                        done.incrementAndGet();
-                    }
-                });
+        shards.onEach(shard -> {
+            if (shard.handOver()) {
+                done.incrementAndGet();
+            }
+        });
         return done.get() == node.shards();
     }
 }

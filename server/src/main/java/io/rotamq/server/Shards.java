@@ -34,11 +34,10 @@ final class Shards {
         CountDownLatch done = new CountDownLatch(node.shards());
         for (int i = 0; i < node.shards(); i++) {
             Shard shard = node.shard(i);
-            shard.execute(
-                    () -> {
-                        step.accept(shard);
-                        done.countDown();
-                    });
+            shard.execute(() -> {
+                step.accept(shard);
+                done.countDown();
+            });
         }
         try {
             if (!done.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {

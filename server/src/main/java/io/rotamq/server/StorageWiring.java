@@ -49,16 +49,12 @@ record StorageWiring(
         ClusterReplication replication = membership == null ? null : membership.replication();
         if (replication != null) {
             NodeServices services = NodeServices.of(configuration);
-            waiting.accept(
-                    () ->
-                            Stream.of(
-                                            replication
-                                                    .running()
-                                                    .map(Replication::awaited)
-                                                    .orElse(""),
-                                            services.problem())
-                                    .filter(text -> !text.isEmpty())
-                                    .collect(Collectors.joining("; ")));
+            waiting.accept(() ->
+                    Stream.of(
+                                    replication.running().map(Replication::awaited).orElse(""),
+                                    services.problem())
+                            .filter(text -> !text.isEmpty())
+                            .collect(Collectors.joining("; ")));
         }
         try {
             DataStore data = DataStore.open(configuration, opener, replication);

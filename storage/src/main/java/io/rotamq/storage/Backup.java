@@ -23,11 +23,10 @@ public final class Backup {
             requireEmpty(target);
             Files.createDirectories(target);
             Path files = StoreDirectory.database(target);
-            guard.run(
-                    () -> {
-                        database.checkpoint(files);
-                        return files;
-                    });
+            guard.run(() -> {
+                database.checkpoint(files);
+                return files;
+            });
             syncAll(files);
             addParts.run();
             StoreDirectory.writeFormat(target);

@@ -115,23 +115,21 @@ public final class ReplicaDatabase implements AutoCloseable {
 
     /** Keeps a leading chunk of a large write batch, numbered from 0, invisible to readers. */
     public void stage(int number, byte[] chunk, byte[] state) {
-        guarded(
-                () -> {
-                    database.rocks().put(chunkKey(number), chunk);
-                    return write(new WriteBatch(), state);
-                });
+        guarded(() -> {
+            database.rocks().put(chunkKey(number), chunk);
+            return write(new WriteBatch(), state);
+        });
     }
 
     /** Applies the write batch that consists of the staged chunks and a last one. */
     public void apply(int staged, byte[] last, byte[] state) {
-        guarded(
-                () -> {
-                    WriteBatch batch = new WriteBatch(staged == 0 ? last : assemble(staged, last));
-                    for (int i = 0; i < staged; i++) {
-                        batch.delete(chunkKey(i));
-                    }
-                    return write(batch, state);
-                });
+        guarded(() -> {
+            WriteBatch batch = new WriteBatch(staged == 0 ? last : assemble(staged, last));
+            for (int i = 0; i < staged; i++) {
+                batch.delete(chunkKey(i));
+            }
+            return write(batch, state);
+        });
     }
 
     private byte[] assemble(int staged, byte[] last) throws RocksDBException {
@@ -160,20 +158,18 @@ public final class ReplicaDatabase implements AutoCloseable {
 
     /** Creates a RocksDB checkpoint in a new directory. */
     public void checkpoint(Path target) {
-        guarded(
-                () -> {
-                    database.checkpoint(target);
-                    return target;
-                });
+        guarded(() -> {
+            database.checkpoint(target);
+            return target;
+        });
     }
 
     /** As {@link RocksDbStore#flush}. */
     public void flush() {
-        guarded(
-                () -> {
-                    database.flush();
-                    return true;
-                });
+        guarded(() -> {
+            database.flush();
+            return true;
+        });
     }
 
     /** As {@link RocksDbStore#backup}. */
@@ -187,11 +183,10 @@ public final class ReplicaDatabase implements AutoCloseable {
      * @throws StoreException if an error in the background has stopped the database
      */
     public void checkWritable() {
-        guarded(
-                () -> {
-                    database.checkWritable();
-                    return true;
-                });
+        guarded(() -> {
+            database.checkWritable();
+            return true;
+        });
     }
 
     /** Reports a nearly full disk, so that deleted entries are compacted sooner. */

@@ -55,11 +55,10 @@ public final class RocksDbLog implements Log {
             String name, GroupCommit commits, StoreReader storeReader, CloseGuard guard) {
         RocksDbLog log = new RocksDbLog(LogKeys.of(name), commits, storeReader);
         try {
-            return guard.run(
-                    () -> {
-                        log.recover();
-                        return log;
-                    });
+            return guard.run(() -> {
+                log.recover();
+                return log;
+            });
         } catch (RocksDBException e) {
             throw new StoreException("cannot open log %s: %s".formatted(name, e.getMessage()), e);
         }
@@ -137,10 +136,8 @@ public final class RocksDbLog implements Log {
                             batch.essential();
                         }
                         append.cursors()
-                                .forEach(
-                                        (reader, cursor) ->
-                                                CursorFormat.put(
-                                                        batch, keys.cursor(reader), cursor));
+                                .forEach((reader, cursor) ->
+                                        CursorFormat.put(batch, keys.cursor(reader), cursor));
                         RowFormat.write(batch, keys, append.rows());
                         return put(append.records(), batch);
                     }

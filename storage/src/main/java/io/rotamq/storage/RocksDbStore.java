@@ -291,11 +291,10 @@ public final class RocksDbStore implements Store, AutoCloseable {
     /** Writes the buffers to table files, so that a backup that follows has little to write. */
     public void flush() {
         try {
-            guard.run(
-                    () -> {
-                        database.flush();
-                        return true;
-                    });
+            guard.run(() -> {
+                database.flush();
+                return true;
+            });
         } catch (RocksDBException e) {
             throw new StoreException("cannot flush the store: " + e.getMessage(), e);
         }
@@ -314,12 +313,11 @@ public final class RocksDbStore implements Store, AutoCloseable {
         }
         commits.close();
         storeReader.close();
-        guard.close(
-                () -> {
-                    writer.close();
-                    if (replicator == null) {
-                        database.close();
-                    }
-                });
+        guard.close(() -> {
+            writer.close();
+            if (replicator == null) {
+                database.close();
+            }
+        });
     }
 }

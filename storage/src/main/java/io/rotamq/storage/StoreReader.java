@@ -131,11 +131,10 @@ final class StoreReader {
 
     void forEach(Kind kind, Visitor visitor, Progress progress) {
         try {
-            guard.run(
-                    () -> {
-                        scan(kind, visitor, progress);
-                        return kind;
-                    });
+            guard.run(() -> {
+                scan(kind, visitor, progress);
+                return kind;
+            });
         } catch (RocksDBException e) {
             onFailure.run();
             throw new StoreException(

@@ -36,12 +36,11 @@ class CrashIT {
         try (RocksDbStore store = RocksDbStore.open(StorageSettings.of(directory, Sync.COMMIT))) {
             Map<Integer, Long> found = Load.check(store);
             System.out.println("round " + round + ": told " + told + ", found " + found);
-            told.forEach(
-                    (writer, last) ->
-                            assertThat(found.get(writer))
-                                    .as("writer %s in round %s", writer, round)
-                                    .isNotNull()
-                                    .isGreaterThanOrEqualTo(last));
+            told.forEach((writer, last) ->
+                    assertThat(found.get(writer))
+                            .as("writer %s in round %s", writer, round)
+                            .isNotNull()
+                            .isGreaterThanOrEqualTo(last));
         }
     }
 }

@@ -98,13 +98,12 @@ final class CrashedProcess implements AutoCloseable {
             int writer = i;
             long from = Objects.requireNonNullElse(last.get(writer), -1L) + 1;
             Thread.ofPlatform()
-                    .start(
-                            () ->
-                                    Load.write(
-                                            store,
-                                            writer,
-                                            from,
-                                            (w, n) -> out.print(w + " " + n + " .\n")));
+                    .start(() ->
+                            Load.write(
+                                    store,
+                                    writer,
+                                    from,
+                                    (w, n) -> out.print(w + " " + n + " .\n")));
         }
     }
 }

@@ -132,10 +132,9 @@ class FullDiskIT {
             do {
                 put(store, written++);
                 await().pollInterval(Duration.ofMillis(1))
-                        .until(
-                                () ->
-                                        store.queuedBytes() == 0
-                                                || store.state() instanceof State.Unavailable);
+                        .until(() ->
+                                store.queuedBytes() == 0
+                                        || store.state() instanceof State.Unavailable);
             } while (store.state() instanceof State.Accepting);
             assertThat(Recorder.all(store, Kind.MESSAGE)).hasSizeBetween(written - 1, written);
             relief.run();
@@ -191,12 +190,11 @@ class FullDiskIT {
     private static void takeInodes(Path directory) throws IOException {
         Files.createDirectory(directory);
         assertThatException()
-                .isThrownBy(
-                        () -> {
-                            for (int i = 0; i < INODES; i++) {
-                                Files.createFile(directory.resolve("f" + i));
-                            }
-                        })
+                .isThrownBy(() -> {
+                    for (int i = 0; i < INODES; i++) {
+                        Files.createFile(directory.resolve("f" + i));
+                    }
+                })
                 .withMessageContaining("No space left");
     }
 

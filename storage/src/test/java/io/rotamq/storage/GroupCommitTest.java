@@ -105,13 +105,12 @@ class GroupCommitTest {
         AtomicInteger handedOver = new AtomicInteger();
         Thread writer =
                 Thread.ofPlatform()
-                        .start(
-                                () -> {
-                                    for (int i = 0; i < 30; i++) {
-                                        write(put("k" + i, 1_000));
-                                        handedOver.incrementAndGet();
-                                    }
-                                });
+                        .start(() -> {
+                            for (int i = 0; i < 30; i++) {
+                                write(put("k" + i, 1_000));
+                                handedOver.incrementAndGet();
+                            }
+                        });
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> writer.getState() == Thread.State.WAITING);
         assertThat(handedOver.get()).isBetween(9, 12);
@@ -232,12 +231,11 @@ class GroupCommitTest {
             String name = "w" + i;
             writers.add(
                     Thread.ofPlatform()
-                            .start(
-                                    () -> {
-                                        for (int j = 0; j < 5; j++) {
-                                            write(put(name + j, 6_000));
-                                        }
-                                    }));
+                            .start(() -> {
+                                for (int j = 0; j < 5; j++) {
+                                    write(put(name + j, 6_000));
+                                }
+                            }));
         }
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> writers.stream().allMatch(w -> w.getState() == Thread.State.WAITING));

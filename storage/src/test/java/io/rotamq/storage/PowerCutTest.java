@@ -36,9 +36,8 @@ class PowerCutTest {
             Map<Integer, Long> found = check(next, false);
             System.out.println("round " + round + ": told " + told + ", found " + found);
             assertThat(told).isNotEmpty();
-            told.forEach(
-                    (writer, last) ->
-                            assertThat(found.get(writer)).isNotNull().isGreaterThanOrEqualTo(last));
+            told.forEach((writer, last) ->
+                    assertThat(found.get(writer)).isNotNull().isGreaterThanOrEqualTo(last));
             directory = next;
         }
     }

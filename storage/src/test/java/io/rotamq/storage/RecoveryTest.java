@@ -52,12 +52,11 @@ class RecoveryTest {
             assertThat(progress).isSorted().hasSizeGreaterThan(50).last().isEqualTo((long) ENTRIES);
             assertThat(estimates.getFirst()).isBetween(ENTRIES / 2L, ENTRIES * 2L);
             assertThat(store.sizes())
-                    .anySatisfy(
-                            size -> {
-                                assertThat(size.kind()).isEqualTo(Kind.MESSAGE);
-                                assertThat(size.entries()).isBetween(ENTRIES / 2L, ENTRIES * 2L);
-                                assertThat(size.fileBytes()).isPositive();
-                            });
+                    .anySatisfy(size -> {
+                        assertThat(size.kind()).isEqualTo(Kind.MESSAGE);
+                        assertThat(size.entries()).isBetween(ENTRIES / 2L, ENTRIES * 2L);
+                        assertThat(size.fileBytes()).isPositive();
+                    });
         }
     }
 

@@ -267,16 +267,15 @@ final class Dispatcher<T extends Transaction> {
     }
 
     private void store(Runnable write, Runnable onStored, int attempt) {
-        scheduler.commit(
-                () -> {
-                    try {
-                        write.run();
-                        onStored.run();
-                    } catch (StoreException e) {
-                        storeFailed(e);
-                        afterBackoff(attempt, () -> store(write, onStored, attempt + 1));
-                    }
-                });
+        scheduler.commit(() -> {
+            try {
+                write.run();
+                onStored.run();
+            } catch (StoreException e) {
+                storeFailed(e);
+                afterBackoff(attempt, () -> store(write, onStored, attempt + 1));
+            }
+        });
     }
 
     private void retryIsolated(PendingRecord<T> record) {

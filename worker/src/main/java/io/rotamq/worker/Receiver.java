@@ -85,11 +85,10 @@ final class Receiver implements Connector.Listener {
             return jobs.hold(message, settleTopic, receipt, window.jobs::release);
         }
         Runnable finish =
-                acks.add(
-                        () -> {
-                            acknowledge.run();
-                            window.messages.release();
-                        });
+                acks.add(() -> {
+                    acknowledge.run();
+                    window.messages.release();
+                });
         return finish::run;
     }
 

@@ -63,13 +63,12 @@ class AcknowledgementIT {
         builder =
                 Worker.builder(adapter.to(broker.port()), "w")
                         .subscribe("$share/g/t")
-                        .decoder(
-                                m ->
-                                        Event.of(
-                                                m.text().substring(0, 1),
-                                                0,
-                                                Long.parseLong(m.text().substring(1)),
-                                                m));
+                        .decoder(m ->
+                                Event.of(
+                                        m.text().substring(0, 1),
+                                        0,
+                                        Long.parseLong(m.text().substring(1)),
+                                        m));
     }
 
     @AfterEach
@@ -83,16 +82,15 @@ class AcknowledgementIT {
 
     /** Device S is slow and device F fails. */
     private Gate<Transaction> gate() {
-        return gates.build(
-                (event, tx) -> {
-                    if (event.device().equals("S")) {
-                        unblock.await();
-                    }
-                    if (event.device().equals("F") && broken) {
-                        throw new IOException("failure " + failures.incrementAndGet());
-                    }
-                    applied.add(event.text());
-                });
+        return gates.build((event, tx) -> {
+            if (event.device().equals("S")) {
+                unblock.await();
+            }
+            if (event.device().equals("F") && broken) {
+                throw new IOException("failure " + failures.incrementAndGet());
+            }
+            applied.add(event.text());
+        });
     }
 
     private CompletableFuture<Worker> starting(Gate<?> gate) {
@@ -248,14 +246,11 @@ class AcknowledgementIT {
             builder.onHandlerFailure(1, FailurePolicy.STOP_WORKER);
             start(
                     Gate.ordered(database, Bootstrap.startAt(1))
-                            .build(
-                                    (event, tx) -> {
-                                        inEffect.countDown();
-                                        unblock.await();
-                                        tx.update(
-                                                "INSERT INTO effect (record) VALUES (?)",
-                                                event.text());
-                                    }),
+                            .build((event, tx) -> {
+                                inEffect.countDown();
+                                unblock.await();
+                                tx.update("INSERT INTO effect (record) VALUES (?)", event.text());
+                            }),
                     "A1",
                     "A3",
                     "A2");
@@ -268,10 +263,9 @@ class AcknowledgementIT {
                 postgres.start();
             }
             assertThat(broker.acks(3)).containsExactly(1, 2, 3);
-            eventually(
-                    () ->
-                            assertThat(Fixtures.column(url, "SELECT record FROM effect ORDER BY n"))
-                                    .containsExactly("A1", "A2", "A3"));
+            eventually(() ->
+                    assertThat(Fixtures.column(url, "SELECT record FROM effect ORDER BY n"))
+                            .containsExactly("A1", "A2", "A3"));
         }
     }
 
@@ -323,13 +317,12 @@ class AcknowledgementIT {
                         ? PahoConnector.to(
                                 "tcp://127.0.0.1:" + broker.port(),
                                 options -> options.setUserName("billing"))
-                        : HiveMqConnector.of(
-                                client ->
-                                        client.serverHost(Fixtures.HOST)
-                                                .serverPort(broker.port())
-                                                .simpleAuth()
-                                                .username("billing")
-                                                .applySimpleAuth());
+                        : HiveMqConnector.of(client ->
+                                client.serverHost(Fixtures.HOST)
+                                        .serverPort(broker.port())
+                                        .simpleAuth()
+                                        .username("billing")
+                                        .applySimpleAuth());
         builder = Worker.builder(connector, "w").subscribe("t");
         var starting = starting(gate());
         assertThat(broker.accept(false, 0x87, true)).contains("billing");

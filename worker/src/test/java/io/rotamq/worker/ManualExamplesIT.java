@@ -84,10 +84,9 @@ class ManualExamplesIT {
                 List.of(second, "{\"meter\": \"m\"}", "junk", first, second)
                         .forEach(payload -> broker.deliver("X0", payload));
                 eventually(() -> assertThat(worker.unacknowledged()).isZero());
-                eventually(
-                        () ->
-                                assertThat(column(url, "SELECT kwh FROM reading ORDER BY rowid"))
-                                        .containsExactly("1.5", "2.5"));
+                eventually(() ->
+                        assertThat(column(url, "SELECT kwh FROM reading ORDER BY rowid"))
+                                .containsExactly("1.5", "2.5"));
             }
             assertThat(store.deadLetters(9)).hasSize(2);
         }
@@ -104,20 +103,18 @@ class ManualExamplesIT {
         var store = JdbcStore.open(dataSource, JdbcOptions.DEFAULT);
         var gate =
                 Gate.ordered(store, Bootstrap.startAt(1))
-                        .build(
-                                (event, tx) -> {
-                                    var jdbc =
-                                            new JdbcTemplate(
-                                                    new SingleConnectionDataSource(
-                                                            tx.connection(), true));
-                                    jdbc.update(
-                                            "INSERT INTO reading VALUES (?, ?)",
-                                            event.device(),
-                                            event.text());
-                                    jdbc.update(
-                                            "UPDATE meter SET readings = readings + 1 WHERE id = ?",
-                                            event.device());
-                                });
+                        .build((event, tx) -> {
+                            var jdbc =
+                                    new JdbcTemplate(
+                                            new SingleConnectionDataSource(tx.connection(), true));
+                            jdbc.update(
+                                    "INSERT INTO reading VALUES (?, ?)",
+                                    event.device(),
+                                    event.text());
+                            jdbc.update(
+                                    "UPDATE meter SET readings = readings + 1 WHERE id = ?",
+                                    event.device());
+                        });
         // end of example
         try (store) {
             List.of(2, 1, 2)

@@ -236,10 +236,8 @@ class SettlementTest {
         new WorkerMetrics(worker, "pool", "billing").bindTo(registry);
         Stream.of("A1", "A1", "A2", "S1").forEach(broker::deliver);
         broker.deliver("B1", "bad");
-        eventually(
-                () ->
-                        assertThat(registry.get("rotamq.worker.unacknowledged").gauge().value())
-                                .isOne());
+        eventually(() ->
+                assertThat(registry.get("rotamq.worker.unacknowledged").gauge().value()).isOne());
         Map.of(
                         "records outcome committed",
                         2,
@@ -251,15 +249,14 @@ class SettlementTest {
                         1,
                         "handler.failures pool billing",
                         2)
-                .forEach(
-                        (meter, count) -> {
-                            String[] words = meter.split(" ", -1);
-                            var counter =
-                                    registry.get("rotamq.worker." + words[0])
-                                            .tag(words[1], words[2])
-                                            .functionCounter();
-                            assertThat(counter.count()).as(meter).isEqualTo((double) count);
-                        });
+                .forEach((meter, count) -> {
+                    String[] words = meter.split(" ", -1);
+                    var counter =
+                            registry.get("rotamq.worker." + words[0])
+                                    .tag(words[1], words[2])
+                                    .functionCounter();
+                    assertThat(counter.count()).as(meter).isEqualTo((double) count);
+                });
         assertThat(registry.get("rotamq.worker.transactions").functionTimer().count()).isEqualTo(5);
         assertThat(registry.get("rotamq.worker.connected").gauge().value()).isOne();
     }

@@ -95,10 +95,9 @@ class SlowEffectIT {
 
     private void awaitOthersThenTheSlowDevice(Runnable release) {
         eventually(() -> assertThat(effects()).isEqualTo(OTHERS));
-        eventually(
-                () ->
-                        assertThat(broker.sent)
-                                .containsAll(OTHERS.stream().map(job -> "done " + job).toList()));
+        eventually(() ->
+                assertThat(broker.sent)
+                        .containsAll(OTHERS.stream().map(job -> "done " + job).toList()));
         assertThat(broker.sent).doesNotContain("done S1");
         release.run();
         eventually(() -> assertThat(effects()).containsOnlyOnce("S1").hasSize(6));
@@ -180,12 +179,10 @@ class SlowEffectIT {
         occupied.acquire();
         broker.deliver("A1");
 
-        eventually(
-                () ->
-                        assertThat(log.lines)
-                                .anyMatch(line -> line.contains("S/0/1 has run for 2 s"))
-                                .anyMatch(
-                                        line -> line.contains("another transaction holds a lock")));
+        eventually(() ->
+                assertThat(log.lines)
+                        .anyMatch(line -> line.contains("S/0/1 has run for 2 s"))
+                        .anyMatch(line -> line.contains("another transaction holds a lock")));
         unblock.countDown();
         eventually(() -> assertThat(broker.sent).contains("done S1", "done A1"));
         assertThat(effects()).containsExactly("A1", "S1");

@@ -80,16 +80,12 @@ public final class DeadLetterSearch {
                             DeadLetterFilter.NONE,
                             reply -> {
                                 reply.findings().causes().stream()
-                                        .filter(
-                                                each ->
-                                                        all.size() < MAX_CAUSES
-                                                                || all.containsKey(each.cause()))
-                                        .forEach(
-                                                each ->
-                                                        all.merge(
-                                                                each.cause(),
-                                                                each,
-                                                                DeadLetterCause::plus));
+                                        .filter(each ->
+                                                all.size() < MAX_CAUSES
+                                                        || all.containsKey(each.cause()))
+                                        .forEach(each ->
+                                                all.merge(
+                                                        each.cause(), each, DeadLetterCause::plus));
                                 return true;
                             });
         }
@@ -137,12 +133,11 @@ public final class DeadLetterSearch {
             Predicate<DeadLetterReply> goesOn =
                     reply -> {
                         reply.listed()
-                                .forEach(
-                                        record ->
-                                                found.add(
-                                                        new Found(
-                                                                place.letter(record),
-                                                                reply.findings().decision())));
+                                .forEach(record ->
+                                        found.add(
+                                                new Found(
+                                                        place.letter(record),
+                                                        reply.findings().decision())));
                         return reply.listed().isEmpty();
                     };
             if (!scan(place, Action.FIND, new DeadLetterFilter("", "", job, origin), goesOn)) {
@@ -176,10 +171,8 @@ public final class DeadLetterSearch {
                             action == Action.FIND ? 1 : DeadLetterService.MAX_DECIDED,
                             filter);
             DeadLetterReply reply =
-                    BlockingCall.of(
-                            then ->
-                                    streams.deadLetters(
-                                            place.stream(), place.partition(), request, then));
+                    BlockingCall.of(then ->
+                            streams.deadLetters(place.stream(), place.partition(), request, then));
             from = reply.findings().next();
             if (!goesOn.test(reply) || from < 0) {
                 return true;
@@ -221,14 +214,11 @@ public final class DeadLetterSearch {
                             from,
                             limit,
                             filter),
-                    then.after(
-                            reply ->
-                                    then.done(
-                                            new MergedList.Part<>(
-                                                    reply.listed().stream()
-                                                            .map(place::letter)
-                                                            .toList(),
-                                                    reply.findings().next()))));
+                    then.after(reply ->
+                            then.done(
+                                    new MergedList.Part<>(
+                                            reply.listed().stream().map(place::letter).toList(),
+                                            reply.findings().next()))));
         }
 
         @Override

@@ -153,13 +153,12 @@ public final class DeadLetterService {
     private Counts countsAt(List<Place> places) {
         List<BlockingCall.Request<List<DeadLetterReply>>> requests = new ArrayList<>();
         for (Place place : places) {
-            requests.add(
-                    then ->
-                            streams.deadLetters(
-                                    place.stream(),
-                                    place.partition(),
-                                    DeadLetterRequest.COUNT,
-                                    then.after(reply -> then.done(List.of(reply)))));
+            requests.add(then ->
+                    streams.deadLetters(
+                            place.stream(),
+                            place.partition(),
+                            DeadLetterRequest.COUNT,
+                            then.after(reply -> then.done(List.of(reply)))));
         }
         return sum(requests);
     }
@@ -316,10 +315,8 @@ public final class DeadLetterService {
         }
         return streams.catalog()
                 .capturing(topic)
-                .orElseThrow(
-                        () ->
-                                StreamException.notFound(
-                                        "the stream for " + topic + " has been deleted"));
+                .orElseThrow(() ->
+                        StreamException.notFound("the stream for " + topic + " has been deleted"));
     }
 
     private DeadLetterReply ask(Place place, DeadLetterRequest request) throws StreamException {
@@ -357,10 +354,9 @@ public final class DeadLetterService {
             all.forEach(each -> topics.addAll(Catalog.deadLetterTopics(each)));
             streams.host()
                     .routes()
-                    .forEachGroup(
-                            group ->
-                                    Optional.ofNullable(group.settings().retry().deadLetterTopic())
-                                            .ifPresent(topics::add));
+                    .forEachGroup(group ->
+                            Optional.ofNullable(group.settings().retry().deadLetterTopic())
+                                    .ifPresent(topics::add));
         }
         return topics;
     }

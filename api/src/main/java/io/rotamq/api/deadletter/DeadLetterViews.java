@@ -71,14 +71,13 @@ public final class DeadLetterViews {
 
     public static List<AttemptView> of(List<FailedAttempt> attempts) {
         return attempts.stream()
-                .map(
-                        each ->
-                                new AttemptView(
-                                        each.number(),
-                                        time(each.time()),
-                                        each.worker(),
-                                        each.reason().label(),
-                                        each.error()))
+                .map(each ->
+                        new AttemptView(
+                                each.number(),
+                                time(each.time()),
+                                each.worker(),
+                                each.reason().label(),
+                                each.error()))
                 .toList();
     }
 

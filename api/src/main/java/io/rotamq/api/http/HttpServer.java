@@ -79,12 +79,11 @@ public final class HttpServer {
         jetty.addBean(
                 new NetworkConnectionLimit(
                         limits.connections() + HttpLimits.CLOSING_CONNECTIONS, connector));
-        jetty.setErrorHandler(
-                (_, response, callback) -> {
-                    response.getHeaders().put(HttpHeader.CONNECTION, "close");
-                    response.write(true, null, callback);
-                    return true;
-                });
+        jetty.setErrorHandler((_, response, callback) -> {
+            response.getHeaders().put(HttpHeader.CONNECTION, "close");
+            response.write(true, null, callback);
+            return true;
+        });
     }
 
     private static QueuedThreadPool threads() {

@@ -163,15 +163,9 @@ public final class MergedList<T> {
         int limit = Math.min(wanted, Math.max(MIN_FETCHED, 2 * wanted / Math.max(1, empty.size())));
         List<BlockingCall<Part<T>>> pending =
                 empty.stream()
-                        .map(
-                                lane ->
-                                        BlockingCall.<Part<T>>start(
-                                                then ->
-                                                        source.fetch(
-                                                                lane.partition,
-                                                                lane.next,
-                                                                limit,
-                                                                then)))
+                        .map(lane ->
+                                BlockingCall.<Part<T>>start(then ->
+                                        source.fetch(lane.partition, lane.next, limit, then)))
                         .toList();
         for (int i = 0; i < empty.size(); i++) {
             Input lane = empty.get(i);

@@ -79,13 +79,12 @@ final class Clients implements AutoCloseable {
         subscriptions.forEach(each -> qosByTopic.put(each.topic(), each.qos()));
         Duration interval =
                 Duration.ofSeconds((long) qosByTopic.size() * nodeCount()).dividedBy(rate);
-        qosByTopic.forEach(
-                (topic, qos) -> {
-                    Duration pace = topic.equals(FaultWorkload.JOBS) ? JOB_INTERVAL : interval;
-                    for (int node = 0; node < nodeCount(); node++) {
-                        publishers.add(new KeyPublisher(context, topic, node, qos, pace));
-                    }
-                });
+        qosByTopic.forEach((topic, qos) -> {
+            Duration pace = topic.equals(FaultWorkload.JOBS) ? JOB_INTERVAL : interval;
+            for (int node = 0; node < nodeCount(); node++) {
+                publishers.add(new KeyPublisher(context, topic, node, qos, pace));
+            }
+        });
         publishers.forEach(each -> run(each::start));
         await(
                 "publishing does not start",
@@ -102,10 +101,9 @@ final class Clients implements AutoCloseable {
 
     /** Puts publishers on every node again, since faults drive them off. */
     void spreadPublishers() {
-        run(
-                () ->
-                        IntStream.range(0, publishers.size())
-                                .forEach(i -> publishers.get(i).moveTo(i % nodeCount())));
+        run(() ->
+                IntStream.range(0, publishers.size())
+                        .forEach(i -> publishers.get(i).moveTo(i % nodeCount())));
     }
 
     /**
@@ -173,21 +171,19 @@ final class Clients implements AutoCloseable {
      */
     void prepareForBackup() {
         publishers.stream().filter(each -> each.qos == 2).forEach(each -> run(each::goOffline));
-        subscribers.forEach(
-                (subscription, members) -> {
-                    if (isOfflineDuringBackup(subscription)) {
-                        members.forEach(each -> run(each::goOffline));
-                    }
-                });
+        subscribers.forEach((subscription, members) -> {
+            if (isOfflineDuringBackup(subscription)) {
+                members.forEach(each -> run(each::goOffline));
+            }
+        });
         burst();
         // The burst's delayed messages then fall due as the backup begins.
         Wait.pause(FaultWorkload.DELAY.minusMillis(250));
-        subscribers.forEach(
-                (subscription, members) -> {
-                    if (!isOfflineDuringBackup(subscription)) {
-                        members.forEach(each -> run(each::goOnline));
-                    }
-                });
+        subscribers.forEach((subscription, members) -> {
+            if (!isOfflineDuringBackup(subscription)) {
+                members.forEach(each -> run(each::goOnline));
+            }
+        });
         Wait.pause(Duration.ofMillis(250));
     }
 
@@ -231,14 +227,9 @@ final class Clients implements AutoCloseable {
                 "acknowledged messages are missing",
                 () ->
                         subscribers.keySet().stream()
-                                .flatMap(
-                                        each ->
-                                                checker.missing(each, mark).stream()
-                                                        .map(
-                                                                message ->
-                                                                        each.name()
-                                                                                + " lacks "
-                                                                                + message))
+                                .flatMap(each ->
+                                        checker.missing(each, mark).stream()
+                                                .map(message -> each.name() + " lacks " + message))
                                 .toList());
     }
 
@@ -274,13 +265,12 @@ final class Clients implements AutoCloseable {
     private void subscribe(Subscription subscription) {
         List<RecordingSubscriber> members =
                 IntStream.range(0, subscription.members())
-                        .mapToObj(
-                                i ->
-                                        new RecordingSubscriber(
-                                                context,
-                                                subscription,
-                                                i,
-                                                (subscribers.size() + i) % nodeCount()))
+                        .mapToObj(i ->
+                                new RecordingSubscriber(
+                                        context,
+                                        subscription,
+                                        i,
+                                        (subscribers.size() + i) % nodeCount()))
                         .toList();
         subscribers.put(subscription, members);
         members.forEach(each -> run(each::start));

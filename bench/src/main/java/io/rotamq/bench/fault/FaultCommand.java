@@ -230,10 +230,8 @@ public final class FaultCommand implements Callable<Integer> {
     /** Streams have no queues, and --set may turn paging off or delay it. */
     private boolean shouldPage() {
         return workloads.stream()
-                        .anyMatch(
-                                each ->
-                                        each != FaultWorkload.STREAMS
-                                                && each != FaultWorkload.LEASES)
+                        .anyMatch(each ->
+                                each != FaultWorkload.STREAMS && each != FaultWorkload.LEASES)
                 && settings.stream().noneMatch(each -> each.startsWith("storage.queues."));
     }
 

@@ -58,14 +58,13 @@ final class KeyPublisher extends FailoverClient {
 
     @Override
     void onConnected(boolean sessionPresent) {
-        inFlight.forEach(
-                (each, message) -> {
-                    if (released.contains(each)) {
-                        release(each);
-                    } else {
-                        publish(each, message, sessionPresent);
-                    }
-                });
+        inFlight.forEach((each, message) -> {
+            if (released.contains(each)) {
+                release(each);
+            } else {
+                publish(each, message, sessionPresent);
+            }
+        });
     }
 
     @Override

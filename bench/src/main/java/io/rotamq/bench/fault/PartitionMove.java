@@ -45,11 +45,10 @@ record PartitionMove(Testbed testbed, Clients clients) {
                 Duration.ofMillis(250),
                 () ->
                         stream()
-                                .filter(
-                                        each ->
-                                                !each.path("moves").isEmpty()
-                                                        || !each.path("slots")
-                                                                .equals(each.path("slots-in-use")))
+                                .filter(each ->
+                                        !each.path("moves").isEmpty()
+                                                || !each.path("slots")
+                                                        .equals(each.path("slots-in-use")))
                                 .isEmpty());
     }
 

@@ -45,18 +45,14 @@ public final class Comparison {
                         .add(harness.sample(target, load));
             }
         }
-        samples.forEach(
-                (target, runs) ->
-                        harness.row(
-                                Stream.concat(
-                                                Stream.of(label, target.name()),
-                                                columns.stream()
-                                                        .map(
-                                                                column ->
-                                                                        Sample.median(
-                                                                                runs,
-                                                                                column.figure())))
-                                        .toArray()));
+        samples.forEach((target, runs) ->
+                harness.row(
+                        Stream.concat(
+                                        Stream.of(label, target.name()),
+                                        columns.stream()
+                                                .map(column ->
+                                                        Sample.median(runs, column.figure())))
+                                .toArray()));
         Path profiles = harness.options().profile;
         if (profiles != null) {
             profile(

@@ -234,12 +234,11 @@ public final class Harness implements AutoCloseable {
         String resolved =
                 Pattern.compile("(?<=[ ,])N(\\d)\\b")
                         .matcher(load)
-                        .replaceAll(
-                                node ->
-                                        target.nodes()
-                                                .get(Integer.parseInt(node.group(1)) - 1)
-                                                .address()
-                                                .toString());
+                        .replaceAll(node ->
+                                target.nodes()
+                                        .get(Integer.parseInt(node.group(1)) - 1)
+                                        .address()
+                                        .toString());
         List<String> words = Commands.words(resolved);
         List<String> prefix =
                 words.getFirst().equals("conn") ? List.of() : List.of("--topic-prefix=t");

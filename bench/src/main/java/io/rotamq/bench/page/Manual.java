@@ -80,13 +80,12 @@ public record Manual(Path root, String machine) {
                         page.resolveSibling(CHART)));
         text =
                 BLOCK.matcher(text)
-                        .replaceAll(
-                                block ->
-                                        Matcher.quoteReplacement(
-                                                "<!-- measure %s -->\n\n%s\n\n<!-- end -->"
-                                                        .formatted(
-                                                                block.group(1),
-                                                                blocks.get(block.group(1)))));
+                        .replaceAll(block ->
+                                Matcher.quoteReplacement(
+                                        "<!-- measure %s -->\n\n%s\n\n<!-- end -->"
+                                                .formatted(
+                                                        block.group(1),
+                                                        blocks.get(block.group(1)))));
         Files.writeString(page, text);
         messages.add("wrote " + table + " to " + PAGE);
 
@@ -101,13 +100,9 @@ public record Manual(Path root, String machine) {
     static String requote(String readme, String page, List<String> messages) {
         List<Row> rows = Row.parse(page);
         return QUOTE.matcher(readme)
-                .replaceAll(
-                        quote ->
-                                Matcher.quoteReplacement(
-                                        "["
-                                                + figure(quote, rows, messages)
-                                                + "]"
-                                                + quote.group(1)));
+                .replaceAll(quote ->
+                        Matcher.quoteReplacement(
+                                "[" + figure(quote, rows, messages) + "]" + quote.group(1)));
     }
 
     /** The text of each block, in the order of the page. */

@@ -61,10 +61,9 @@ public record Cluster(String name, @Nullable EtcdProcess external, List<Node> no
             long peers =
                     status.path("peers")
                             .valueStream()
-                            .filter(
-                                    peer ->
-                                            peer.path("reachable").asBoolean(false)
-                                                    && peer.path("registered").asBoolean(false))
+                            .filter(peer ->
+                                    peer.path("reachable").asBoolean(false)
+                                            && peer.path("registered").asBoolean(false))
                             .count();
             if (peers < nodes.size() - 1 || !status.at("/replication/settled").asBoolean(true)) {
                 return false;

@@ -52,10 +52,8 @@ public record Jvm(Workspace workspace, long pid) {
         return COLLECTION
                 .matcher(log)
                 .results()
-                .mapToLong(
-                        found ->
-                                (Long.parseLong(found.group(1)) - Long.parseLong(found.group(2)))
-                                        << 20)
+                .mapToLong(found ->
+                        (Long.parseLong(found.group(1)) - Long.parseLong(found.group(2))) << 20)
                 .sum();
     }
 }

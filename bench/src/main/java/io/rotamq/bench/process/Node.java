@@ -153,10 +153,8 @@ public final class Node implements Target {
     public boolean isReady() throws IOException {
         if (!ready) {
             Map<String, InetSocketAddress> listeners = BrokerLauncher.listeners(process());
-            listeners.forEach(
-                    (kind, at) ->
-                            endpoints.put(
-                                    kind, new BrokerAddress(at.getHostString(), at.getPort())));
+            listeners.forEach((kind, at) ->
+                    endpoints.put(kind, new BrokerAddress(at.getHostString(), at.getPort())));
             ready = !listeners.isEmpty();
         }
         return ready;

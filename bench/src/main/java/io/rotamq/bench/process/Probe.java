@@ -140,10 +140,9 @@ public final class Probe implements AutoCloseable {
                     }
                 };
         CompletableFuture.allOf(
-                        Stream.generate(
-                                        () ->
-                                                CompletableFuture.runAsync(
-                                                        worker, Thread::startVirtualThread))
+                        Stream.generate(() ->
+                                        CompletableFuture.runAsync(
+                                                worker, Thread::startVirtualThread))
                                 .limit(CONCURRENCY)
                                 .toArray(CompletableFuture<?>[]::new))
                 .join();

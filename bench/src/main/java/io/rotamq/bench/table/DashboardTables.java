@@ -155,12 +155,11 @@ final class DashboardTables {
             }
         }
         harness.header("View", "Median ms", "Slowest ms");
-        millis.forEach(
-                (view, times) ->
-                        harness.row(
-                                "`" + view + "`",
-                                Sample.median(times, Double::doubleValue),
-                                Collections.max(times)));
+        millis.forEach((view, times) ->
+                harness.row(
+                        "`" + view + "`",
+                        Sample.median(times, Double::doubleValue),
+                        Collections.max(times)));
     }
 
     private static void toggle(Child browser, String state) throws IOException {

@@ -82,17 +82,14 @@ public final class PostgresRate {
 
     private static Gate<?> gate(JdbcStore store, Style style) {
         return Gate.ordered(store, Bootstrap.startAt(0))
-                .build(
-                        (event, tx) -> {
-                            Object[] row = {
-                                event.device(), event.sequence(), event.message().payload()
-                            };
-                            if (style.jdbcBatch) {
-                                tx.batch(INSERT, row);
-                            } else {
-                                tx.update(INSERT, row);
-                            }
-                        });
+                .build((event, tx) -> {
+                    Object[] row = {event.device(), event.sequence(), event.message().payload()};
+                    if (style.jdbcBatch) {
+                        tx.batch(INSERT, row);
+                    } else {
+                        tx.update(INSERT, row);
+                    }
+                });
     }
 
     private static void compare(Map<String, Workload> workloads) throws Exception {
@@ -112,11 +109,10 @@ public final class PostgresRate {
         }
         System.out.println();
         rates.values().forEach(Collections::sort);
-        rates.forEach(
-                (name, all) ->
-                        System.out.printf(
-                                "%-26s %,7.0f records/s (%,.0f to %,.0f)%n",
-                                name, all.get(ROUNDS / 2), all.getFirst(), all.getLast()));
+        rates.forEach((name, all) ->
+                System.out.printf(
+                        "%-26s %,7.0f records/s (%,.0f to %,.0f)%n",
+                        name, all.get(ROUNDS / 2), all.getFirst(), all.getLast()));
     }
 
     private long write(Style style, long deadline) throws Exception {

@@ -187,12 +187,9 @@ class ManualClusterIT {
                         "its etcd to end",
                         () ->
                                 children.stream()
-                                        .noneMatch(
-                                                child ->
-                                                        child.isAlive()
-                                                                && child.info()
-                                                                        .command()
-                                                                        .isPresent()));
+                                        .noneMatch(child ->
+                                                child.isAlive()
+                                                        && child.info().command().isPresent()));
             } finally {
                 children.forEach(ProcessHandle::destroyForcibly);
             }
@@ -209,22 +206,21 @@ class ManualClusterIT {
 
         private void awaitReady() {
             nodes.keySet()
-                    .forEach(
-                            node -> {
-                                List<String> curl =
-                                        Commands.words(
-                                                "curl -s --noproxy * --cacert conf/client-ca.pem https://%s:8080/health/ready"
-                                                        .formatted(hosts.get(node).address()));
-                                Wait.until(
-                                        name(node) + " to be ready",
-                                        Duration.ofMinutes(4),
-                                        Duration.ofSeconds(1),
-                                        () -> {
-                                            Child probe = workspace.spawn("health", curl);
-                                            probe.awaitStatus(Wait.LIMIT);
-                                            return probe.output().startsWith("ready");
-                                        });
-                            });
+                    .forEach(node -> {
+                        List<String> curl =
+                                Commands.words(
+                                        "curl -s --noproxy * --cacert conf/client-ca.pem https://%s:8080/health/ready"
+                                                .formatted(hosts.get(node).address()));
+                        Wait.until(
+                                name(node) + " to be ready",
+                                Duration.ofMinutes(4),
+                                Duration.ofSeconds(1),
+                                () -> {
+                                    Child probe = workspace.spawn("health", curl);
+                                    probe.awaitStatus(Wait.LIMIT);
+                                    return probe.output().startsWith("ready");
+                                });
+                    });
         }
 
         private void publish(int node, int first) throws IOException {

@@ -28,9 +28,8 @@ class RoundIT {
         assertThat(rounds).allMatch(round -> round.starts().equals(round.starts()));
         assertThat(rounds.stream().map(RoundIT::order).distinct())
                 .hasSize(24)
-                .allSatisfy(
-                        order ->
-                                assertThat(order).containsExactlyInAnyOrder(0, 1, 2, Testbed.ETCD));
+                .allSatisfy(order ->
+                        assertThat(order).containsExactlyInAnyOrder(0, 1, 2, Testbed.ETCD));
     }
 
     @Test

@@ -83,23 +83,21 @@ final class LocalConnection implements Connection {
     /** Any thread. Nothing may be {@linkplain #post posted} before the CONNACK. */
     void open(Connect connect) {
         executor()
-                .execute(
-                        () -> {
-                            reading = true;
-                            client = shard.accept(this);
-                            client.receive(connect);
-                        });
+                .execute(() -> {
+                    reading = true;
+                    client = shard.accept(this);
+                    client.receive(connect);
+                });
     }
 
     /** Any thread. It bypasses the mailbox, within which SUBSCRIBE must not run. */
     void post(Batch batch) {
         executor()
-                .execute(
-                        () -> {
-                            steps.addAll(batch.steps());
-                            steps.add(_ -> handled(batch.bytes()));
-                            runSteps();
-                        });
+                .execute(() -> {
+                    steps.addAll(batch.steps());
+                    steps.add(_ -> handled(batch.bytes()));
+                    runSteps();
+                });
     }
 
     private void handled(long bytes) {
@@ -165,12 +163,11 @@ final class LocalConnection implements Connection {
         long held = qos0Bytes.addAndGet(-bytes);
         if (held < MAX_QOS_0_BYTES && held + bytes >= MAX_QOS_0_BYTES) {
             executor()
-                    .execute(
-                            () -> {
-                                if (client != null) {
-                                    client.writable();
-                                }
-                            });
+                    .execute(() -> {
+                        if (client != null) {
+                            client.writable();
+                        }
+                    });
         }
     }
 
@@ -259,13 +256,12 @@ final class LocalConnection implements Connection {
         if (!closed && open != null) {
             closed = true;
             executor()
-                    .execute(
-                            () -> {
-                                open.closed();
-                                runSteps();
-                                handOver();
-                                bridgeThread.execute(listener::closed);
-                            });
+                    .execute(() -> {
+                        open.closed();
+                        runSteps();
+                        handOver();
+                        bridgeThread.execute(listener::closed);
+                    });
         }
     }
 

@@ -152,11 +152,8 @@ public record LocalNode(Node node, Clock clock, IntFunction<ScheduledExecutorSer
                 List.of(clientId(bridge)),
                 entry -> entry.client() != null && replaceState(entry.session(), filters),
                 written ->
-                        shard.afterCommit(
-                                outcome ->
-                                        saved.complete(
-                                                written.contains(true)
-                                                        && outcome == Outcome.DONE)));
+                        shard.afterCommit(outcome ->
+                                saved.complete(written.contains(true) && outcome == Outcome.DONE)));
         return saved;
     }
 

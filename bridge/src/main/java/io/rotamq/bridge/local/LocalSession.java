@@ -182,10 +182,9 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
                         suback.reasonCodes().stream()
                                 .filter(ReasonCode::isError)
                                 .findFirst()
-                                .map(
-                                        code ->
-                                                "this broker refuses a subscription of the bridge: "
-                                                        + text(code, suback.details()))
+                                .map(code ->
+                                        "this broker refuses a subscription of the bridge: "
+                                                + text(code, suback.details()))
                                 .orElse(null);
                 subscribing.remove().complete(null);
             }
@@ -282,12 +281,11 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
             List<TopicMapping> mappings, boolean replay) {
         Map<String, Integer> wanted = new HashMap<>();
         int highest = limits().maximumQos();
-        mappings.forEach(
-                each ->
-                        wanted.merge(
-                                each.local().filter().toString(),
-                                Math.min(each.qos(), highest),
-                                Math::max));
+        mappings.forEach(each ->
+                wanted.merge(
+                        each.local().filter().toString(),
+                        Math.min(each.qos(), highest),
+                        Math::max));
         return local.queue(bridge.name())
                 .thenComposeAsync(
                         queue -> subscribe(wanted, queue.filters(), replay).thenApply(_ -> queue),
@@ -298,26 +296,17 @@ public final class LocalSession implements Receiver, LocalConnection.Listener {
             Map<String, Integer> wanted, Map<String, Integer> present, boolean replay) {
         List<SubscribeRequest> missing =
                 wanted.entrySet().stream()
-                        .filter(
-                                each ->
-                                        replay
-                                                || !each.getValue()
-                                                        .equals(present.get(each.getKey())))
-                        .map(
-                                each ->
-                                        new SubscribeRequest(
-                                                each.getKey(),
-                                                each.getValue(),
-                                                true,
-                                                true,
-                                                replay ? 0 : 1))
+                        .filter(each ->
+                                replay || !each.getValue().equals(present.get(each.getKey())))
+                        .map(each ->
+                                new SubscribeRequest(
+                                        each.getKey(), each.getValue(), true, true, replay ? 0 : 1))
                         .toList();
         List<String> extra =
                 present.keySet().stream()
-                        .filter(
-                                each ->
-                                        !wanted.containsKey(each)
-                                                && !each.startsWith(BridgeSessions.STATE_PREFIX))
+                        .filter(each ->
+                                !wanted.containsKey(each)
+                                        && !each.startsWith(BridgeSessions.STATE_PREFIX))
                         .toList();
         CompletableFuture<Void> done = new CompletableFuture<>();
         if (missing.isEmpty() || closing) {

@@ -106,12 +106,11 @@ public final class Dialer {
 
     private void resume(Runnable next) {
         try {
-            loop.execute(
-                    () -> {
-                        if (!cancelled) {
-                            next.run();
-                        }
-                    });
+            loop.execute(() -> {
+                if (!cancelled) {
+                    next.run();
+                }
+            });
         } catch (RejectedExecutionException stopped) {
             // The broker has stopped meanwhile.
         }

@@ -333,12 +333,9 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
     public void publish(Publish message) {
         if (!echoing.isEmpty()
                 && echoing.stream()
-                        .anyMatch(
-                                each ->
-                                        requests.has(each)
-                                                && each.remote()
-                                                        .filter()
-                                                        .matches(message.topic()))) {
+                        .anyMatch(each ->
+                                requests.has(each)
+                                        && each.remote().filter().matches(message.topic()))) {
             echoes.sent(message, clock.getAsLong());
         }
         refresh.published(message);
@@ -371,11 +368,10 @@ public final class RemoteSession implements Receiver, RemoteConnection.Listener 
             owner.subscribed(subscribed);
             if (!settled) {
                 settled = true;
-                connection.ping(
-                        () -> {
-                            ready = true;
-                            owner.ready();
-                        });
+                connection.ping(() -> {
+                    ready = true;
+                    owner.ready();
+                });
             }
         }
 

@@ -114,13 +114,12 @@ final class RetainedRefresh {
         if ((due || step != Step.NONE) && now >= pollAt && isIdle()) {
             long before = queuedMessages;
             pollAt = NEVER;
-            connection.ping(
-                    () -> {
-                        pollAt = clock.getAsLong() + POLL_MILLIS;
-                        if (queuedMessages == before && isIdle()) {
-                            drained();
-                        }
-                    });
+            connection.ping(() -> {
+                pollAt = clock.getAsLong() + POLL_MILLIS;
+                if (queuedMessages == before && isIdle()) {
+                    drained();
+                }
+            });
         }
     }
 

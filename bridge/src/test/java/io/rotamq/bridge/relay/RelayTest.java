@@ -251,29 +251,27 @@ class RelayTest implements Receiver, Relay.Outcomes {
     }
 
     private void serveWithDefaultDelays(Predicate<Publish> takes) {
-        runUntilEmpty(
-                () -> {
-                    if (takes.test(wire.getFirst())) {
-                        accept();
-                        return;
-                    }
-                    wire.clear();
-                    relay.disconnected(Blame.POSSIBLE, "closed");
-                    relay.postpone(1_000, 30_000);
-                    now += 1_000;
-                    relay.connected(this);
-                });
+        runUntilEmpty(() -> {
+            if (takes.test(wire.getFirst())) {
+                accept();
+                return;
+            }
+            wire.clear();
+            relay.disconnected(Blame.POSSIBLE, "closed");
+            relay.postpone(1_000, 30_000);
+            now += 1_000;
+            relay.connected(this);
+        });
     }
 
     private void serveRefusing(Predicate<Publish> refuses) {
-        runUntilEmpty(
-                () -> {
-                    if (refuses.test(wire.getFirst())) {
-                        relay.answered(wire.remove().packetId(), 0x83, "not now");
-                    } else {
-                        accept();
-                    }
-                });
+        runUntilEmpty(() -> {
+            if (refuses.test(wire.getFirst())) {
+                relay.answered(wire.remove().packetId(), 0x83, "not now");
+            } else {
+                accept();
+            }
+        });
     }
 
     private void runUntilEmpty(Runnable answer) {

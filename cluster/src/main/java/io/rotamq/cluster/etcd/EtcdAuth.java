@@ -38,14 +38,13 @@ final class EtcdAuth {
             success.run();
             return;
         }
-        waiters.add(
-                status -> {
-                    if (status.isOk()) {
-                        success.run();
-                    } else {
-                        failure.accept(status);
-                    }
-                });
+        waiters.add(status -> {
+            if (status.isOk()) {
+                success.run();
+            } else {
+                failure.accept(status);
+            }
+        });
         if (waiters.size() == 1) {
             AuthenticateRequest request =
                     AuthenticateRequest.newBuilder()

@@ -132,11 +132,10 @@ public final class EtcdClient implements Registry, AutoCloseable {
 
     @Override
     public void watch(Watcher listener) {
-        loop.execute(
-                () -> {
-                    watcher = listener;
-                    connectToNext();
-                });
+        loop.execute(() -> {
+            watcher = listener;
+            connectToNext();
+        });
     }
 
     @Override
@@ -337,11 +336,10 @@ public final class EtcdClient implements Registry, AutoCloseable {
             moving = true;
             writes.use(null);
             reads.use(null);
-            active.whenIdle(
-                    () -> {
-                        leave(active, "moved to another member");
-                        connect(member, active.reported());
-                    });
+            active.whenIdle(() -> {
+                leave(active, "moved to another member");
+                connect(member, active.reported());
+            });
         }
     }
 
@@ -428,11 +426,10 @@ public final class EtcdClient implements Registry, AutoCloseable {
         if (closing.getAndSet(true)) {
             return;
         }
-        loop.execute(
-                () -> {
-                    drainRequests();
-                    finishBy(System.nanoTime() + settings.callTimeout().toNanos());
-                });
+        loop.execute(() -> {
+            drainRequests();
+            finishBy(System.nanoTime() + settings.callTimeout().toNanos());
+        });
         try {
             long timeout = 3 * settings.callTimeout().toMillis();
             if (!ended.await(timeout, TimeUnit.MILLISECONDS)) {
@@ -466,14 +463,13 @@ public final class EtcdClient implements Registry, AutoCloseable {
         if (active == null || !active.isOpen()) {
             end();
         } else {
-            active.revoke(
-                    () -> {
-                        if (moving && session != active) {
-                            finishBy(deadline); // at the next member
-                        } else {
-                            end();
-                        }
-                    });
+            active.revoke(() -> {
+                if (moving && session != active) {
+                    finishBy(deadline); // at the next member
+                } else {
+                    end();
+                }
+            });
         }
     }
 

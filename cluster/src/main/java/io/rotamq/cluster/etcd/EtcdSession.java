@@ -317,18 +317,16 @@ final class EtcdSession implements EtcdWrites.Sender {
         requests++;
         auth.<TxnResponse>call(
                 reply -> channel.kv().txn(batch, reply),
-                completing(
-                        response -> {
-                            unlessEnded(listener::responded);
-                            success.accept(response);
-                        }),
-                completing(
-                        status -> {
-                            Status cause = cause(status);
-                            noteRefusal(status);
-                            endIfBroken(status);
-                            failure.accept(cause);
-                        }));
+                completing(response -> {
+                    unlessEnded(listener::responded);
+                    success.accept(response);
+                }),
+                completing(status -> {
+                    Status cause = cause(status);
+                    noteRefusal(status);
+                    endIfBroken(status);
+                    failure.accept(cause);
+                }));
     }
 
     /** The session's end cancels its calls with a status that does not say why. */

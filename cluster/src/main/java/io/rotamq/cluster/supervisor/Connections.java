@@ -95,17 +95,14 @@ final class Connections implements AutoCloseable {
                 ServerServiceDefinition.builder(SERVICE)
                         .addMethod(
                                 REPORT,
-                                ServerCalls.asyncUnaryCall(
-                                        (_, answer) -> {
-                                            answer.onNext(StateFormat.write(report.get()));
-                                            answer.onCompleted();
-                                        }))
+                                ServerCalls.asyncUnaryCall((_, answer) -> {
+                                    answer.onNext(StateFormat.write(report.get()));
+                                    answer.onCompleted();
+                                }))
                         .addMethod(
                                 RELAY,
-                                ServerCalls.asyncUnaryCall(
-                                        (peer, answer) ->
-                                                Thread.startVirtualThread(
-                                                        () -> relay(peer, answer))))
+                                ServerCalls.asyncUnaryCall((peer, answer) ->
+                                        Thread.startVirtualThread(() -> relay(peer, answer))))
                         .build();
         server =
                 NettyServerBuilder.forAddress(

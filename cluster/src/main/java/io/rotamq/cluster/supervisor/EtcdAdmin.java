@@ -162,13 +162,12 @@ record EtcdAdmin(Connections connections, Peer member) {
 
     private static List<Member> members(List<io.etcd.jetcd.api.Member> listed) {
         return listed.stream()
-                .map(
-                        each ->
-                                new Member(
-                                        each.getID(),
-                                        each.getName(),
-                                        each.getPeerURLs(0),
-                                        each.getIsLearner()))
+                .map(each ->
+                        new Member(
+                                each.getID(),
+                                each.getName(),
+                                each.getPeerURLs(0),
+                                each.getIsLearner()))
                 .toList();
     }
 }

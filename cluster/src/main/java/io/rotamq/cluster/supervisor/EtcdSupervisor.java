@@ -144,12 +144,9 @@ public final class EtcdSupervisor implements AutoCloseable {
             return false; // a full etcd refuses the write with which a client's session begins
         }
         return allReports()
-                .anyMatch(
-                        report ->
-                                report.demoted()
-                                        && report.self()
-                                                .address(Peer.Port.ETCD_CLIENT)
-                                                .equals(address));
+                .anyMatch(report ->
+                        report.demoted()
+                                && report.self().address(Peer.Port.ETCD_CLIENT).equals(address));
     }
 
     /**
@@ -332,10 +329,8 @@ public final class EtcdSupervisor implements AutoCloseable {
         }
         List<String> failing =
                 members.stream()
-                        .filter(
-                                member ->
-                                        member.state() == State.DOWN
-                                                || member.state() == State.WAITING)
+                        .filter(member ->
+                                member.state() == State.DOWN || member.state() == State.WAITING)
                         .map(member -> member.peer().name())
                         .toList();
         if (waiting.isEmpty() && !failing.isEmpty()) {
@@ -343,10 +338,8 @@ public final class EtcdSupervisor implements AutoCloseable {
         }
         reports.stream()
                 .filter(report -> !report.fault().isEmpty())
-                .forEach(
-                        report ->
-                                problems.add(
-                                        "etcd on " + report.self().name() + ": " + report.fault()));
+                .forEach(report ->
+                        problems.add("etcd on " + report.self().name() + ": " + report.fault()));
         status =
                 new SupervisorStatus(
                         String.join("; ", problems),
@@ -385,11 +378,8 @@ public final class EtcdSupervisor implements AutoCloseable {
                                 Collectors.toMap(report -> report.self().name(), report -> report));
         Map<String, SupervisorStatus.Member> members = new TreeMap<>();
         settings.peers()
-                .forEach(
-                        peer ->
-                                members.put(
-                                        peer.name(),
-                                        new SupervisorStatus.Member(peer, State.ABSENT)));
+                .forEach(peer ->
+                        members.put(peer.name(), new SupervisorStatus.Member(peer, State.ABSENT)));
         for (Peer voter : latestVoters()) {
             MemberReport report = byName.get(voter.name());
             State state =

@@ -196,11 +196,8 @@ final class LocalMember {
         List<Member> members = via.members();
         Optional<Member> listed =
                 members.stream()
-                        .filter(
-                                member ->
-                                        stored.id() == 0
-                                                ? member.isAt(self)
-                                                : member.id() == stored.id())
+                        .filter(member ->
+                                stored.id() == 0 ? member.isAt(self) : member.id() == stored.id())
                         .findFirst();
         if (listed.isPresent()) {
             if (listed.get().learner()) {
@@ -254,11 +251,10 @@ final class LocalMember {
                         id,
                         Role.LEARNER,
                         all.stream()
-                                .map(
-                                        member ->
-                                                (member.id() == id ? self : member.peer()).name()
-                                                        + "="
-                                                        + member.url())
+                                .map(member ->
+                                        (member.id() == id ? self : member.peer()).name()
+                                                + "="
+                                                + member.url())
                                 .collect(Collectors.joining(",")),
                         new EtcdMembership.Voters(
                                 all.stream()

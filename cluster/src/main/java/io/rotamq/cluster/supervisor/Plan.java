@@ -63,11 +63,10 @@ final class Plan {
                 .filter(Objects::nonNull)
                 .filter(other -> !own.isServing() && other.founding().invites(own))
                 .max(Comparator.comparingLong(other -> other.founding().generation()))
-                .map(
-                        other ->
-                                new Step.Found(
-                                        EtcdMembership.founding(
-                                                other.founding(), own.self(), own.listed())));
+                .map(other ->
+                        new Step.Found(
+                                EtcdMembership.founding(
+                                        other.founding(), own.self(), own.listed())));
     }
 
     private Optional<Step> followQuorum() {
@@ -107,10 +106,8 @@ final class Plan {
             return new Step.Stay("waiting for its members to elect a leader");
         }
         List<String> differing =
-                names(
-                        peer ->
-                                !Set.copyOf(reportOf(peer).listed())
-                                        .equals(Set.copyOf(own.listed())));
+                names(peer ->
+                        !Set.copyOf(reportOf(peer).listed()).equals(Set.copyOf(own.listed())));
         if (!differing.isEmpty()) {
             return new Step.Stay(
                     "cluster.peers differs at %s: start all peers from the same file"

@@ -54,12 +54,11 @@ final class StateFormat {
     static EtcdMembership membership(String text) {
         Map<String, String> fields = fields(text);
         Map<String, String> tickets = new TreeMap<>();
-        fields.forEach(
-                (key, value) -> {
-                    if (key.startsWith(TICKET)) {
-                        tickets.put(key.substring(TICKET.length()), value);
-                    }
-                });
+        fields.forEach((key, value) -> {
+            if (key.startsWith(TICKET)) {
+                tickets.put(key.substring(TICKET.length()), value);
+            }
+        });
         return new EtcdMembership(
                 new EtcdMembership.Founding(
                         Long.parseLong(get(fields, "generation")), get(fields, "token"), tickets),

@@ -35,10 +35,8 @@ public record SupervisorStatus(
 
     public boolean hasVoter(String node) {
         return members.stream()
-                .anyMatch(
-                        member ->
-                                member.peer().name().equals(node)
-                                        && member.state() != State.ABSENT);
+                .anyMatch(member ->
+                        member.peer().name().equals(node) && member.state() != State.ABSENT);
     }
 
     public long count(State state) {

@@ -73,12 +73,8 @@ class EtcdSupervisorIT extends SupervisedPeers {
 
         stop("a");
         eventually()
-                .until(
-                        () ->
-                                running.get("b")
-                                        .status()
-                                        .problem()
-                                        .equals("etcd does not serve on a"));
+                .until(() ->
+                        running.get("b").status().problem().equals("etcd does not serve on a"));
         Workspace.delete(directory.resolve("a"));
         start("a");
         awaitServing(3);
@@ -106,12 +102,8 @@ class EtcdSupervisorIT extends SupervisedPeers {
 
         start("a");
         eventually()
-                .until(
-                        () ->
-                                running.get("a")
-                                        .status()
-                                        .problem()
-                                        .startsWith("etcd: waiting for b="));
+                .until(() ->
+                        running.get("a").status().problem().startsWith("etcd: waiting for b="));
         start("b");
         awaitServing(3);
         assertThat(hasKey("c")).isFalse();

@@ -48,11 +48,10 @@ class FailingEtcdIT extends SupervisedPeers {
 
     private void awaitProblem(String node, String... parts) {
         eventually()
-                .untilAsserted(
-                        () ->
-                                assertThat(running.get(node).status().problem())
-                                        .contains(parts)
-                                        .doesNotContain("catching up"));
+                .untilAsserted(() ->
+                        assertThat(running.get(node).status().problem())
+                                .contains(parts)
+                                .doesNotContain("catching up"));
     }
 
     /** More failures than it takes to call data damaged. */

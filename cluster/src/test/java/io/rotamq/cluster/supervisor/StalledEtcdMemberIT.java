@@ -87,11 +87,10 @@ class StalledEtcdMemberIT extends SupervisedPeers {
 
     private void writeUntil(Callable<Boolean> condition) {
         eventually()
-                .until(
-                        () -> {
-                            clients.values().forEach(Client::write);
-                            return condition.call();
-                        });
+                .until(() -> {
+                    clients.values().forEach(Client::write);
+                    return condition.call();
+                });
     }
 
     private void writeFor(Duration time) {
@@ -104,19 +103,17 @@ class StalledEtcdMemberIT extends SupervisedPeers {
         Map<String, String> latest = new TreeMap<>();
         for (Client client : clients.values()) {
             eventually()
-                    .until(
-                            () -> {
-                                Outcome outcome = client.write();
-                                eventually().until(outcome::isTold);
-                                return outcome.isWritten();
-                            });
+                    .until(() -> {
+                        Outcome outcome = client.write();
+                        eventually().until(outcome::isTold);
+                        return outcome.isWritten();
+                    });
             latest.put(client.node, Integer.toString(client.writes));
         }
         eventually()
-                .untilAsserted(
-                        () ->
-                                assertThat(clients.values())
-                                        .allMatch(each -> each.replica.values().equals(latest)));
+                .untilAsserted(() ->
+                        assertThat(clients.values())
+                                .allMatch(each -> each.replica.values().equals(latest)));
     }
 
     private void assertNoLeaseWasLost() {

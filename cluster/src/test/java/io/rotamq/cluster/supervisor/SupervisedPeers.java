@@ -159,15 +159,12 @@ abstract class SupervisedPeers {
 
     void awaitServing(int members) {
         eventually()
-                .untilAsserted(
-                        () ->
-                                assertThat(running.values())
-                                        .map(EtcdSupervisor::status)
-                                        .allMatch(
-                                                status ->
-                                                        status.problem().isEmpty()
-                                                                && status.count(State.SERVING)
-                                                                        == members));
+                .untilAsserted(() ->
+                        assertThat(running.values())
+                                .map(EtcdSupervisor::status)
+                                .allMatch(status ->
+                                        status.problem().isEmpty()
+                                                && status.count(State.SERVING) == members));
     }
 
     void put(String node, int bytes) throws IOException {
@@ -209,10 +206,8 @@ abstract class SupervisedPeers {
         String option = "--data-dir=" + directory.resolve(node).resolve("data");
         return ProcessHandle.current()
                 .children()
-                .filter(
-                        child ->
-                                List.of(child.info().arguments().orElse(new String[0]))
-                                        .contains(option))
+                .filter(child ->
+                        List.of(child.info().arguments().orElse(new String[0])).contains(option))
                 .toList();
     }
 }

@@ -94,13 +94,12 @@ final class UserBatches {
     private void write(JsonNode items, @Nullable NewFile output) throws IOException {
         String text =
                 items.valueStream()
-                        .map(
-                                item ->
-                                        (isList || output != null
-                                                        ? cell(item.path("name").asString()) + ","
-                                                        : "")
-                                                + item.path("password").asString()
-                                                + "\n")
+                        .map(item ->
+                                (isList || output != null
+                                                ? cell(item.path("name").asString()) + ","
+                                                : "")
+                                        + item.path("password").asString()
+                                        + "\n")
                         .collect(Collectors.joining());
         if (output != null) {
             output.append(text);

@@ -254,10 +254,8 @@ public final class ClientsCommand extends RemoteCommand {
         return run(
                 api,
                 broker ->
-                        discard.send(
-                                consent ->
-                                        broker.delete(
-                                                "/api/v1/client", consent.addTo(Map.of("id", id)))),
+                        discard.send(consent ->
+                                broker.delete("/api/v1/client", consent.addTo(Map.of("id", id)))),
                 _ -> printLine("Deleted the session of " + id));
     }
 

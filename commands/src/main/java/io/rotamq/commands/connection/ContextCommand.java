@@ -194,15 +194,13 @@ public final class ContextCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            return run(
-                    () -> {
-                        if (none != name.isEmpty()) {
-                            throw new IOException("give either the name of a context or --none");
-                        }
-                        contexts.use(name);
-                        context.out()
-                                .println("Commands now use " + (none ? "no context" : name) + ".");
-                    });
+            return run(() -> {
+                if (none != name.isEmpty()) {
+                    throw new IOException("give either the name of a context or --none");
+                }
+                contexts.use(name);
+                context.out().println("Commands now use " + (none ? "no context" : name) + ".");
+            });
         }
     }
 
@@ -210,20 +208,19 @@ public final class ContextCommand implements Callable<Integer> {
     private final class ListAll implements Callable<Integer> {
         @Override
         public Integer call() {
-            return run(
-                    () -> {
-                        Table table = new Table("CURRENT", "NAME", "ADMIN", "BROKER", "USER");
-                        for (String name : contexts.names()) {
-                            Map<String, String> options = contexts.read(name).options();
-                            table.add(
-                                    name.equals(contexts.current()) ? "*" : "",
-                                    name,
-                                    options.getOrDefault(SavedContext.ADMIN, "-"),
-                                    options.getOrDefault(SavedContext.BROKER, "-"),
-                                    options.getOrDefault("username", "-"));
-                        }
-                        table.print(context.out());
-                    });
+            return run(() -> {
+                Table table = new Table("CURRENT", "NAME", "ADMIN", "BROKER", "USER");
+                for (String name : contexts.names()) {
+                    Map<String, String> options = contexts.read(name).options();
+                    table.add(
+                            name.equals(contexts.current()) ? "*" : "",
+                            name,
+                            options.getOrDefault(SavedContext.ADMIN, "-"),
+                            options.getOrDefault(SavedContext.BROKER, "-"),
+                            options.getOrDefault("username", "-"));
+                }
+                table.print(context.out());
+            });
         }
     }
 
@@ -234,11 +231,10 @@ public final class ContextCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            return run(
-                    () -> {
-                        contexts.remove(name);
-                        context.out().println("Removed " + name + ".");
-                    });
+            return run(() -> {
+                contexts.remove(name);
+                context.out().println("Removed " + name + ".");
+            });
         }
     }
 }

@@ -72,15 +72,14 @@ public final class RunnerFile {
         int commandWords = delimiter < 0 ? 0 : original.size() - delimiter - 1;
         boolean hasSource = given.hasMatchedOption(GROUP) || positionals(given) > commandWords;
         List<String> all = new ArrayList<>(original.subList(0, 1));
-        options.forEach(
-                (option, setting) -> {
-                    boolean overridden =
-                            given.hasMatchedOption(option)
-                                    || hasSource && option.longestName().equals(GROUP);
-                    if (!overridden && values.isSet(setting)) {
-                        values.get(setting).forEach(value -> add(option, value, all));
-                    }
-                });
+        options.forEach((option, setting) -> {
+            boolean overridden =
+                    given.hasMatchedOption(option)
+                            || hasSource && option.longestName().equals(GROUP);
+            if (!overridden && values.isSet(setting)) {
+                values.get(setting).forEach(value -> add(option, value, all));
+            }
+        });
         if (!hasSource && values.isSet(FILTER)) {
             all.addAll(values.get(FILTER));
         }

@@ -179,23 +179,20 @@ public final class DeadLettersCommand extends JsonApiCommand {
             Map<String, Object> all =
                     error == null ? Map.of("all", true) : Map.of("all", true, "error", error);
             return field.equals("discarded")
-                    ? yes.send(
-                            consent ->
-                                    decideAll(
-                                            context,
-                                            broker,
-                                            consent.addTo(path),
-                                            field,
-                                            all,
-                                            consent.count()))
+                    ? yes.send(consent ->
+                            decideAll(
+                                    context,
+                                    broker,
+                                    consent.addTo(path),
+                                    field,
+                                    all,
+                                    consent.count()))
                     : decideAll(context, broker, path, field, all, Long.MAX_VALUE);
         }
         JsonNode answer = broker.post(path, Map.of("ids", ids));
         answer.path("unknown")
-                .forEach(
-                        id ->
-                                context.warn(
-                                        id.asString("") + " awaits no decision, and was left out"));
+                .forEach(id ->
+                        context.warn(id.asString("") + " awaits no decision, and was left out"));
         return answer;
     }
 

@@ -255,11 +255,9 @@ public final class GroupsCommand extends RemoteCommand.WithUsage {
                 broker ->
                         dryRun
                                 ? countBacklog(broker, group)
-                                : discard.send(
-                                        consent ->
-                                                broker.delete(
-                                                        GROUP + "/backlog",
-                                                        consent.addTo(group.query()))),
+                                : discard.send(consent ->
+                                        broker.delete(
+                                                GROUP + "/backlog", consent.addTo(group.query()))),
                 answer ->
                         printLine(
                                 (dryRun ? "Messages that would be purged: " : "Messages purged: ")

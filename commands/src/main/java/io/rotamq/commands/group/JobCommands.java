@@ -108,14 +108,13 @@ final class JobCommands {
                 answer = discard.sendUndoable(consent -> decideAll(broker, consent.addTo(path)));
             }
             answer.path("left-out")
-                    .forEach(
-                            job ->
-                                    context.warn(
-                                            "job %s is %s, and was not %s"
-                                                    .formatted(
-                                                            job.path("id").asString(""),
-                                                            job.path("reason").asString(""),
-                                                            verb())));
+                    .forEach(job ->
+                            context.warn(
+                                    "job %s is %s, and was not %s"
+                                            .formatted(
+                                                    job.path("id").asString(""),
+                                                    job.path("reason").asString(""),
+                                                    verb())));
             print(answer);
         }
 

@@ -263,10 +263,8 @@ final class PoolCommands {
             body.put("retention.max-bytes", maxBytes);
             body.put("dry-run", dryRun ? "true" : null);
             print(
-                    discard.send(
-                            consent ->
-                                    postUntilMoved(
-                                            broker, consent.addTo(group.path("/make-durable")))));
+                    discard.send(consent ->
+                            postUntilMoved(broker, consent.addTo(group.path("/make-durable")))));
         }
 
         @Override

@@ -136,10 +136,9 @@ final class SetGroupCommand extends JsonApiCommand {
     private static List<String> progress(JsonNode group) {
         return group.path("problems").values().stream()
                 .filter(problem -> problem.path("kind").asString("").equals("changing"))
-                .flatMap(
-                        problem ->
-                                Stream.of("text", "fix")
-                                        .map(field -> problem.path(field).asString("") + "."))
+                .flatMap(problem ->
+                        Stream.of("text", "fix")
+                                .map(field -> problem.path(field).asString("") + "."))
                 .toList();
     }
 

@@ -140,13 +140,12 @@ public final class ExplainCommand extends JsonApiCommand {
         }
         Table workers = new Table("", "WORKER", "NODE", "STATUS");
         group.path("candidates")
-                .forEach(
-                        each ->
-                                workers.add(
-                                        "",
-                                        each.path("client").asString(""),
-                                        each.path("node").asString(""),
-                                        each.path("text").asString("")));
+                .forEach(each ->
+                        workers.add(
+                                "",
+                                each.path("client").asString(""),
+                                each.path("node").asString(""),
+                                each.path("text").asString("")));
         int unlisted = group.path("members").asInt(0) - group.path("candidates").size();
         if (unlisted > 0) {
             workers.add("", "and " + unlisted + " more", "", "");

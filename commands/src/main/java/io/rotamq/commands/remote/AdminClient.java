@@ -170,13 +170,12 @@ public final class AdminClient implements AutoCloseable {
             json.path("warnings").values().forEach(each -> warnings.add(each.asString("")));
             json.path("unreachable")
                     .values()
-                    .forEach(
-                            node ->
-                                    warnings.add(
-                                            "node "
-                                                    + node.asString("")
-                                                    + " did not reply; the result does not cover"
-                                                    + " it"));
+                    .forEach(node ->
+                            warnings.add(
+                                    "node "
+                                            + node.asString("")
+                                            + " did not reply; the result does not cover"
+                                            + " it"));
             return json;
         }
         String problem = json.path("error").asString("HTTP status " + status);

@@ -33,10 +33,8 @@ final class Attention {
         attention
                 .ask("/api/v1/refusals", Map.of("limit", "1"))
                 .path("problems")
-                .forEach(
-                        problem ->
-                                attention.add(
-                                        "client " + problem.path("client-id").asString(), problem));
+                .forEach(problem ->
+                        attention.add("client " + problem.path("client-id").asString(), problem));
         attention.ask("/api/v1/bridges", Map.of()).path("items").forEach(attention::addBridge);
         JsonNode troubled =
                 attention.ask(

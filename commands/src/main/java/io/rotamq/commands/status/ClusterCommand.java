@@ -159,14 +159,12 @@ public final class ClusterCommand extends RemoteCommand.WithUsage {
             return replication
                     .path("nodes")
                     .valueStream()
-                    .filter(
-                            each ->
-                                    text(each, "node").equals(node)
-                                            && text(each, "state").equals("draining"))
-                    .map(
-                            each ->
-                                    "Removing %s: %s replicas left%s"
-                                            .formatted(node, text(each, "replicas"), stalled))
+                    .filter(each ->
+                            text(each, "node").equals(node)
+                                    && text(each, "state").equals("draining"))
+                    .map(each ->
+                            "Removing %s: %s replicas left%s"
+                                    .formatted(node, text(each, "replicas"), stalled))
                     .findAny()
                     .orElse("");
         }
@@ -181,17 +179,13 @@ public final class ClusterCommand extends RemoteCommand.WithUsage {
         Table summary = new Table("NODE", text(status, "node"));
         summary.add("state", problem.isEmpty() ? "serving" : "degraded: " + problem);
         status.path("draining")
-                .forEachEntry(
-                        (node, drain) ->
-                                summary.add(
-                                        "draining",
-                                        Table.escapeControls(node)
-                                                + ": "
-                                                + DrainCommand.progress(drain)));
+                .forEachEntry((node, drain) ->
+                        summary.add(
+                                "draining",
+                                Table.escapeControls(node) + ": " + DrainCommand.progress(drain)));
         status.path("rebalancing")
-                .forEachEntry(
-                        (node, part) ->
-                                summary.add("rebalancing", RebalanceCommand.partOf(node, part)));
+                .forEachEntry((node, part) ->
+                        summary.add("rebalancing", RebalanceCommand.partOf(node, part)));
         addEtcd(status.path("etcd"), summary);
         summary.add("records", records(status));
         summary.add("sessions", text(status, "session-owners") + " with a known owner");

@@ -118,11 +118,10 @@ final class PurgeCommand extends JsonApiCommand {
     private static String jobsByGroup(JsonNode answer) {
         return answer.path(GROUPS)
                 .propertyStream()
-                .map(
-                        each ->
-                                JobCounts.of(each.getValue().asLong(0), "unfinished job")
-                                        + " of "
-                                        + each.getKey())
+                .map(each ->
+                        JobCounts.of(each.getValue().asLong(0), "unfinished job")
+                                + " of "
+                                + each.getKey())
                 .collect(Collectors.joining(", and "));
     }
 

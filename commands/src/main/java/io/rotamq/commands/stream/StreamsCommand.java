@@ -62,10 +62,8 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
                         OptionFlags.addOfStream(
                                 CommandSpec.forAnnotatedObject(command.method("update")),
                                 StreamOption.ALL.stream()
-                                        .filter(
-                                                each ->
-                                                        !each.isFixed()
-                                                                || each.equals(StreamOption.KEY))
+                                        .filter(each ->
+                                                !each.isFixed() || each.equals(StreamOption.KEY))
                                         .toList()));
         all.put("delete", () -> "delete");
         all.put("read", () -> new Read(context));
@@ -348,10 +346,8 @@ public final class StreamsCommand extends RemoteCommand.WithUsage {
         return run(
                 api,
                 broker ->
-                        discard.send(
-                                consent ->
-                                        broker.delete(
-                                                consent.addTo(subscription.groupPath()), Map.of())),
+                        discard.send(consent ->
+                                broker.delete(consent.addTo(subscription.groupPath()), Map.of())),
                 answer ->
                         printLine(
                                 "Deleted the durable group "

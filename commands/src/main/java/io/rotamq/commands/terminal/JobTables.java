@@ -145,11 +145,8 @@ public final class JobTables {
 
     private static void details(Table facts, JsonNode message, PrintWriter out) {
         message.path("user-properties")
-                .forEach(
-                        each ->
-                                facts.add(
-                                        "property",
-                                        text(each, "name") + ": " + text(each, "value")));
+                .forEach(each ->
+                        facts.add("property", text(each, "name") + ": " + text(each, "value")));
         add(facts, message, "content-type", "payload", "payload-base64");
         if (!message.has("payload") && !message.has("payload-base64")) {
             facts.add("payload", "the stream no longer has it");

@@ -53,10 +53,8 @@ public final class JsonTables {
                 .formatted(
                         Stream.of("messages", "bytes")
                                 .filter(limit::hasNonNull)
-                                .map(
-                                        key ->
-                                                text(limit, key)
-                                                        + (key.equals("bytes") ? "" : " " + key))
+                                .map(key ->
+                                        text(limit, key) + (key.equals("bytes") ? "" : " " + key))
                                 .collect(Collectors.joining(" and ")),
                         Figures.time(limit.path("delayed-ms").asDouble(0) / 1e3));
     }

@@ -43,9 +43,8 @@ public final class OptionSections {
         rest.removeIf(OptionSpec::hidden);
         List<OptionSpec> last = take(command, lastFlags, rest);
         StringBuilder text = new StringBuilder();
-        sections.forEach(
-                (heading, flags) ->
-                        text.append(section(help, heading, take(command, flags, rest))));
+        sections.forEach((heading, flags) ->
+                text.append(section(help, heading, take(command, flags, rest))));
         rest.sort(Help.createShortOptionNameComparator());
         return text
                 + section(help, "Other options", rest)

@@ -25,14 +25,13 @@ public final class OptionTable {
     }
 
     private void flatten(String prefix, JsonNode options) {
-        options.forEachEntry(
-                (key, value) -> {
-                    if (value.isObject()) {
-                        flatten(prefix + key + ".", value);
-                    } else if (!key.equals("rule")) {
-                        values.put(prefix + key, value.asString(""));
-                    }
-                });
+        options.forEachEntry((key, value) -> {
+            if (value.isObject()) {
+                flatten(prefix + key + ".", value);
+            } else if (!key.equals("rule")) {
+                values.put(prefix + key, value.asString(""));
+            }
+        });
     }
 
     public OptionTable only(Collection<String> keys) {

@@ -111,20 +111,19 @@ public final class StreamTables {
         int columns = partitions.path(0).has("slot") ? 7 : partitions.path(0).has("leader") ? 6 : 5;
         String[] headers = {"PARTITION", "START", "END", "MESSAGES", "SIZE", "LEADER", "SLOT"};
         Table table = new Table(Arrays.copyOf(headers, columns));
-        partitions.forEach(
-                each ->
-                        table.add(
-                                Arrays.copyOf(
-                                        cells(
-                                                each,
-                                                "partition",
-                                                "start",
-                                                "end",
-                                                "messages",
-                                                "bytes",
-                                                "leader",
-                                                "slot"),
-                                        columns)));
+        partitions.forEach(each ->
+                table.add(
+                        Arrays.copyOf(
+                                cells(
+                                        each,
+                                        "partition",
+                                        "start",
+                                        "end",
+                                        "messages",
+                                        "bytes",
+                                        "leader",
+                                        "slot"),
+                                columns)));
         return table;
     }
 
@@ -200,14 +199,13 @@ public final class StreamTables {
                             "oldest-unacknowledged-seconds",
                             "active-consumer"));
             cursor.path("blocked")
-                    .forEach(
-                            key ->
-                                    blocked.add(
-                                            text(key, "key"),
-                                            text(cursor, "partition"),
-                                            text(key, "offset"),
-                                            text(key, "queued"),
-                                            text(key, "reason")));
+                    .forEach(key ->
+                            blocked.add(
+                                    text(key, "key"),
+                                    text(cursor, "partition"),
+                                    text(key, "offset"),
+                                    text(key, "queued"),
+                                    text(key, "reason")));
         }
         cursors.print(out);
         if (subscription.path("blocked-keys").asInt() > 0) {

@@ -29,10 +29,8 @@ class ListingTest {
 
         assertThat(lines(out -> GroupTables.list(groups, NARROW, out)))
                 .allMatch(line -> line.length() <= 100)
-                .anyMatch(
-                        line ->
-                                line.matches(
-                                        "billing +long/\\S+\\.\\.\\. +key_shared +2 +1 +437 .*"));
+                .anyMatch(line ->
+                        line.matches("billing +long/\\S+\\.\\.\\. +key_shared +2 +1 +437 .*"));
         assertThat(String.join("\n", lines(out -> GroupTables.list(groups, WIDE, out))))
                 .contains("long/".repeat(30), "REDISPATCHED", "orders");
     }

@@ -150,14 +150,13 @@ public record DeclarationFile(
         Map<String, String> fields = new LinkedHashMap<>();
         schemaOf(ACL)
                 .settings()
-                .forEach(
-                        (key, setting) -> {
-                            String text = Objects.requireNonNull(rule.texts().get(key));
-                            if (setting.equals(SecuritySettings.ACL_TOPIC)
-                                    || !text.equals(setting.defaultText())) {
-                                fields.put(key, text);
-                            }
-                        });
+                .forEach((key, setting) -> {
+                    String text = Objects.requireNonNull(rule.texts().get(key));
+                    if (setting.equals(SecuritySettings.ACL_TOPIC)
+                            || !text.equals(setting.defaultText())) {
+                        fields.put(key, text);
+                    }
+                });
         return fields;
     }
 }

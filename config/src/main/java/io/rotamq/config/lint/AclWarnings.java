@@ -139,11 +139,10 @@ public final class AclWarnings {
         }
         if (rules.get(index).allowsNameOnly()
                 && rules.stream()
-                        .noneMatch(
-                                r ->
-                                        r.allows()
-                                                && !r.allowsNameOnly()
-                                                && r.action() != Action.PUBLISH)) {
+                        .noneMatch(r ->
+                                r.allows()
+                                        && !r.allowsNameOnly()
+                                        && r.action() != Action.PUBLISH)) {
             return Optional.of(
                     "allows a share name but no topic; write $share/NAME/FILTER, or add a rule"
                             + " that allows the topics");

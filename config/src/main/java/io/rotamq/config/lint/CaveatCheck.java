@@ -121,11 +121,10 @@ final class CaveatCheck {
         return Stream.concat(
                 ofSections,
                 setting.caveats().stream()
-                        .flatMap(
-                                each ->
-                                        each instanceof Caveat.Needs(var anyOf)
-                                                ? Stream.of(anyOf)
-                                                : Stream.empty()));
+                        .flatMap(each ->
+                                each instanceof Caveat.Needs(var anyOf)
+                                        ? Stream.of(anyOf)
+                                        : Stream.empty()));
     }
 
     private String enablingLine(Setting<?> setting) {
@@ -169,21 +168,17 @@ final class CaveatCheck {
         String typed = Tokens.unquote(values.text(setting));
         Stream<Optional<String>> declared =
                 setting.caveats().stream()
-                        .map(
-                                caveat ->
-                                        switch (caveat) {
-                                            case Caveat.BareBytes() -> bareBytes(setting, typed);
-                                            case Caveat.CappedBy(String key) ->
-                                                    capped(setting, key);
-                                            case Caveat.IgnoredWith(String line) ->
-                                                    Optional.of("has no effect with " + line)
-                                                            .filter(_ -> holds(line));
-                                            case Caveat.NotAList() -> PatternWarnings.list(typed);
-                                            case Caveat.Needs _,
-                                                    Caveat.Enables _,
-                                                    Caveat.FirstMatch _ ->
-                                                    Optional.<String>empty();
-                                        });
+                        .map(caveat ->
+                                switch (caveat) {
+                                    case Caveat.BareBytes() -> bareBytes(setting, typed);
+                                    case Caveat.CappedBy(String key) -> capped(setting, key);
+                                    case Caveat.IgnoredWith(String line) ->
+                                            Optional.of("has no effect with " + line)
+                                                    .filter(_ -> holds(line));
+                                    case Caveat.NotAList() -> PatternWarnings.list(typed);
+                                    case Caveat.Needs _, Caveat.Enables _, Caveat.FirstMatch _ ->
+                                            Optional.<String>empty();
+                                });
         return values.get(setting) instanceof Glob glob
                 ? PatternWarnings.of(glob).stream()
                 : declared.flatMap(Optional::stream);

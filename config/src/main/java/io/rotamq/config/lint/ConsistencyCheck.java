@@ -145,11 +145,10 @@ public final class ConsistencyCheck {
     private static boolean trusts(Path file, CertificateAuthority authority) {
         X509Certificate own = authority.own().certificate();
         return trustedBy(file)
-                .anyMatch(
-                        other ->
-                                other.getPublicKey().equals(own.getPublicKey())
-                                        || other.getSubjectX500Principal()
-                                                .equals(own.getIssuerX500Principal()));
+                .anyMatch(other ->
+                        other.getPublicKey().equals(own.getPublicKey())
+                                || other.getSubjectX500Principal()
+                                        .equals(own.getIssuerX500Principal()));
     }
 
     /** An unusable file is reported by what it is meant for. */

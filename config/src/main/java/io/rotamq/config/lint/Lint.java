@@ -213,10 +213,8 @@ public final class Lint {
     private void deadLetters(Configuration configuration) throws ConfigurationException {
         unusedDeadLetterTopic(values)
                 .filter(_ -> values.get(SharingSettings.RULES).isEmpty())
-                .ifPresent(
-                        warning ->
-                                values.warn(
-                                        OptionSettings.of(GroupOption.DEAD_LETTER_TOPIC), warning));
+                .ifPresent(warning ->
+                        values.warn(OptionSettings.of(GroupOption.DEAD_LETTER_TOPIC), warning));
         for (RawValue.Entry entry : values.get(SharingSettings.RULES)) {
             if (entry.assigned().containsKey(OptionSettings.of(GroupOption.DEAD_LETTER_TOPIC))) {
                 unusedDeadLetterTopic(values.with(entry.assigned()))
@@ -227,11 +225,10 @@ public final class Lint {
             for (GroupDefinition each : stream.groups()) {
                 DeadLetterProblems.unused(each.options())
                         .filter(_ -> each.get(GroupOption.SETTLE) != Settle.EXPLICIT)
-                        .ifPresent(
-                                problem ->
-                                        values.warn(
-                                                StreamSettings.STREAMS,
-                                                each.group() + ": " + problem.line()));
+                        .ifPresent(problem ->
+                                values.warn(
+                                        StreamSettings.STREAMS,
+                                        each.group() + ": " + problem.line()));
             }
         }
     }

@@ -25,15 +25,14 @@ final class PatternWarnings {
     static Optional<String> of(Glob glob) {
         String text = glob.pattern();
         return list(text)
-                .or(
-                        () ->
-                                FOREIGN.matcher(text).find()
-                                        ? Optional.of(
-                                                quoted(text)
-                                                        + " is matched literally, except for *;"
-                                                        + " write * for any characters, and one"
-                                                        + " entry for each alternative")
-                                        : Optional.empty());
+                .or(() ->
+                        FOREIGN.matcher(text).find()
+                                ? Optional.of(
+                                        quoted(text)
+                                                + " is matched literally, except for *;"
+                                                + " write * for any characters, and one"
+                                                + " entry for each alternative")
+                                : Optional.empty());
     }
 
     static Optional<String> list(String text) {

@@ -39,11 +39,8 @@ public record RateType(boolean bytes) implements ValueType<Optional<Rate>> {
 
     @Override
     public String show(Optional<Rate> value) {
-        return value.map(
-                        rate ->
-                                rate.amount()
-                                        + "/"
-                                        + PERIOD.show(Duration.ofMillis(rate.periodMillis())))
+        return value.map(rate ->
+                        rate.amount() + "/" + PERIOD.show(Duration.ofMillis(rate.periodMillis())))
                 .orElse("off");
     }
 }

@@ -38,10 +38,9 @@ public final class Suggestions {
     /** Finds the key in another section, as for {@code port} or {@code mqtt.backlog.max-bytes}. */
     private static List<String> sameLastPart(String wanted, Collection<String> known) {
         return known.stream()
-                .filter(
-                        key ->
-                                Tokens.fold(key.substring(key.lastIndexOf('.') + 1))
-                                        .equals(lastPart(wanted)))
+                .filter(key ->
+                        Tokens.fold(key.substring(key.lastIndexOf('.') + 1))
+                                .equals(lastPart(wanted)))
                 .limit(MAX_SUGGESTIONS)
                 .toList();
     }

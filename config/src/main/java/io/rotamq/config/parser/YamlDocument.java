@@ -66,11 +66,10 @@ final class YamlDocument {
     private static String normaliseSpaces(String text) {
         return QUOTED_OR_SPACES
                 .matcher(text)
-                .replaceAll(
-                        run ->
-                                run.group(1) != null && isLayout(text, run)
-                                        ? run.group().replaceAll("[^\\t]", " ")
-                                        : Matcher.quoteReplacement(run.group()));
+                .replaceAll(run ->
+                        run.group(1) != null && isLayout(text, run)
+                                ? run.group().replaceAll("[^\\t]", " ")
+                                : Matcher.quoteReplacement(run.group()));
     }
 
     private static boolean isLayout(String text, MatchResult run) {

@@ -16,16 +16,15 @@ public final class YamlText {
         }
         StringBuilder quoted = new StringBuilder("\"");
         text.chars()
-                .forEach(
-                        c -> {
-                            if (c == '"' || c == '\\') {
-                                quoted.append('\\').append((char) c);
-                            } else if (Character.isISOControl(c)) {
-                                quoted.append(String.format("\\x%02x", c));
-                            } else {
-                                quoted.append((char) c);
-                            }
-                        });
+                .forEach(c -> {
+                    if (c == '"' || c == '\\') {
+                        quoted.append('\\').append((char) c);
+                    } else if (Character.isISOControl(c)) {
+                        quoted.append(String.format("\\x%02x", c));
+                    } else {
+                        quoted.append((char) c);
+                    }
+                });
         return quoted.append('"').toString();
     }
 }

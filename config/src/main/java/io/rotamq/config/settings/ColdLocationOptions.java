@@ -160,12 +160,11 @@ final class ColdLocationOptions {
         }
         // The message omits the text, which may contain a password.
         return httpUrl(text)
-                .orElseThrow(
-                        () ->
-                                values.conflict(
-                                        ENDPOINT,
-                                        "is not a URL of the form http://HOST[:PORT] or"
-                                                + " https://HOST[:PORT]"));
+                .orElseThrow(() ->
+                        values.conflict(
+                                ENDPOINT,
+                                "is not a URL of the form http://HOST[:PORT] or"
+                                        + " https://HOST[:PORT]"));
     }
 
     private static Optional<URI> httpUrl(String text) {

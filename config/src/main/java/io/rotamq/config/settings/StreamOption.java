@@ -325,11 +325,10 @@ public record StreamOption<T>(
     public static boolean isOfNewStream(String key) {
         String top = key.split("\\.", 2)[0];
         return ALL.stream()
-                .filter(
-                        each ->
-                                !each.isRequired()
-                                        && !each.equals(SLOTS)
-                                        && !each.equals(CLIENT_SUBSCRIPTIONS))
+                .filter(each ->
+                        !each.isRequired()
+                                && !each.equals(SLOTS)
+                                && !each.equals(CLIENT_SUBSCRIPTIONS))
                 .anyMatch(each -> each.key().equals(top) || each.section().equals(top));
     }
 

@@ -257,11 +257,9 @@ public final class OptionSettings {
                         Tokens.fold(text).equals("0")
                                 ? DeliveryRate.UNLIMITED
                                 : type.parse(text, base)
-                                        .map(
-                                                rate ->
-                                                        new DeliveryRate(
-                                                                (int) rate.amount(),
-                                                                rate.periodMillis()))
+                                        .map(rate ->
+                                                new DeliveryRate(
+                                                        (int) rate.amount(), rate.periodMillis()))
                                         .orElse(DeliveryRate.UNLIMITED),
                 value ->
                         value.isLimited()

@@ -155,12 +155,11 @@ public final class SharingRule {
     public Map<String, Object> explicitOptions() {
         Map<String, Object> all = new LinkedHashMap<>();
         SCHEMA.settings()
-                .forEach(
-                        (key, setting) -> {
-                            if (explicitOptions.isSet(setting)) {
-                                OptionSettings.put(all, key, shown(setting));
-                            }
-                        });
+                .forEach((key, setting) -> {
+                    if (explicitOptions.isSet(setting)) {
+                        OptionSettings.put(all, key, shown(setting));
+                    }
+                });
         return all;
     }
 
@@ -172,12 +171,11 @@ public final class SharingRule {
     public Map<String, String> texts() {
         Map<String, String> all = new LinkedHashMap<>();
         SCHEMA.settings()
-                .forEach(
-                        (key, setting) -> {
-                            if (explicitOptions.isSet(setting)) {
-                                all.put(key, text(setting));
-                            }
-                        });
+                .forEach((key, setting) -> {
+                    if (explicitOptions.isSet(setting)) {
+                        all.put(key, text(setting));
+                    }
+                });
         return all;
     }
 

@@ -64,10 +64,8 @@ public final class SharingRules implements GroupRules {
                         defaultValues,
                         runtimeDefault == null ? "default" : "default, changed while running");
         Stream.concat(this.runtime.stream(), this.file.stream())
-                .forEach(
-                        rule ->
-                                resolved.put(
-                                        rule, settings(rule.over(defaultValues), rule.label())));
+                .forEach(rule ->
+                        resolved.put(rule, settings(rule.over(defaultValues), rule.label())));
     }
 
     static SharingRules of(Values values, List<RawValue.Entry> entries)

@@ -68,10 +68,8 @@ class ConsistencyCheckTest {
                 .isEqualTo("--set: websocket.port: 1883 is the port of mqtt.port too");
         assertThatCode(() -> Configurations.of("mqtt.port=8080", "admin.enabled=false"))
                 .doesNotThrowAnyException();
-        assertThatCode(
-                        () ->
-                                Configurations.of(
-                                        "mqtt.port=0", "admin.port=0", "websocket.enabled=true"))
+        assertThatCode(() ->
+                        Configurations.of("mqtt.port=0", "admin.port=0", "websocket.enabled=true"))
                 .doesNotThrowAnyException();
     }
 

@@ -350,13 +350,12 @@ class SettingsTest {
     @Test
     void haveKeysInKebabCaseAndADescription() {
         assertThat(Settings.ALL)
-                .allSatisfy(
-                        setting -> {
-                            assertThat(setting.key())
-                                    .matches(
-                                            "[a-z0-9]+(-[a-z0-9]+)*(\\.[a-z0-9]+(-[a-z0-9]+)*)+|streams|bridges");
-                            assertThat(setting.doc()).endsWith(".");
-                        });
+                .allSatisfy(setting -> {
+                    assertThat(setting.key())
+                            .matches(
+                                    "[a-z0-9]+(-[a-z0-9]+)*(\\.[a-z0-9]+(-[a-z0-9]+)*)+|streams|bridges");
+                    assertThat(setting.doc()).endsWith(".");
+                });
     }
 
     /** What a setting of admin TLS or of the cold tier needs and allows. */

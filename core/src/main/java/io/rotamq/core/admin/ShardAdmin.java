@@ -60,14 +60,13 @@ public final class ShardAdmin {
      */
     public <T> void read(
             List<String> clientIds, Function<SessionEntry, T> view, Consumer<List<T>> then) {
-        loop.execute(
-                () ->
-                        then.accept(
-                                clientIds.stream()
-                                        .map(sessions::find)
-                                        .filter(Objects::nonNull)
-                                        .map(view)
-                                        .toList()));
+        loop.execute(() ->
+                then.accept(
+                        clientIds.stream()
+                                .map(sessions::find)
+                                .filter(Objects::nonNull)
+                                .map(view)
+                                .toList()));
     }
 
     /**
@@ -80,15 +79,14 @@ public final class ShardAdmin {
                         .mapToObj(i -> Worker.of(roster.worker(i)))
                         .filter(worker -> clientIds.contains(worker.recipient().clientId()))
                         .toList();
-        loop.execute(
-                () ->
-                        then.accept(
-                                workers.stream()
-                                        .collect(
-                                                Collectors.toMap(
-                                                        worker -> worker.recipient().clientId(),
-                                                        Worker::backlog,
-                                                        Long::sum))));
+        loop.execute(() ->
+                then.accept(
+                        workers.stream()
+                                .collect(
+                                        Collectors.toMap(
+                                                worker -> worker.recipient().clientId(),
+                                                Worker::backlog,
+                                                Long::sum))));
     }
 
     int shardCount() {
@@ -97,28 +95,25 @@ public final class ShardAdmin {
 
     /** The recent refusals of one client, or with null of all. */
     public void refusals(@Nullable String clientId, Consumer<List<Refusal>> then) {
-        loop.execute(
-                () ->
-                        then.accept(
-                                clientId == null
-                                        ? sessions.refusals().all()
-                                        : sessions.refusals().of(clientId)));
+        loop.execute(() ->
+                then.accept(
+                        clientId == null
+                                ? sessions.refusals().all()
+                                : sessions.refusals().of(clientId)));
     }
 
     /** Closes the connection; the will and the session expiry apply as if it had been lost. */
     public void disconnect(String clientId, Consumer<Outcome> then) {
-        loop.execute(
-                () -> {
-                    SessionEntry entry = sessions.find(clientId);
-                    AttachedClient client = entry == null ? null : entry.client();
-                    if (client == null) {
-                        then.accept(entry == null ? Outcome.NOT_FOUND : Outcome.OFFLINE);
-                    } else {
-                        client.disconnect(
-                                ReasonCode.ADMINISTRATIVE_ACTION, "disconnected by an operator");
-                        then.accept(Outcome.DONE);
-                    }
-                });
+        loop.execute(() -> {
+            SessionEntry entry = sessions.find(clientId);
+            AttachedClient client = entry == null ? null : entry.client();
+            if (client == null) {
+                then.accept(entry == null ? Outcome.NOT_FOUND : Outcome.OFFLINE);
+            } else {
+                client.disconnect(ReasonCode.ADMINISTRATIVE_ACTION, "disconnected by an operator");
+                then.accept(Outcome.DONE);
+            }
+        });
     }
 
     /** This shard's part of one drain. */
@@ -132,39 +127,37 @@ public final class ShardAdmin {
     }
 
     public void deleteSession(String clientId, Consumer<Outcome> then) {
-        loop.execute(
-                () -> {
-                    SessionEntry entry = sessions.find(clientId);
-                    if (entry == null) {
-                        then.accept(Outcome.NOT_FOUND);
-                    } else if (entry.migrationState() != SessionRecord.MigrationState.LOCAL) {
-                        then.accept(Outcome.MIGRATING);
-                    } else {
-                        sessions.kick(clientId);
-                        afterCommit(then);
-                    }
-                });
+        loop.execute(() -> {
+            SessionEntry entry = sessions.find(clientId);
+            if (entry == null) {
+                then.accept(Outcome.NOT_FOUND);
+            } else if (entry.migrationState() != SessionRecord.MigrationState.LOCAL) {
+                then.accept(Outcome.MIGRATING);
+            } else {
+                sessions.kick(clientId);
+                afterCommit(then);
+            }
+        });
     }
 
     /**
      * Ends one subscription of a session, unless its client is connected and would not learn of it.
      */
     public void unsubscribe(String clientId, SubscriptionFilter filter, Consumer<Outcome> then) {
-        loop.execute(
-                () -> {
-                    SessionEntry entry = sessions.find(clientId);
-                    if (entry == null) {
-                        then.accept(Outcome.NOT_FOUND);
-                    } else if (entry.migrationState() != SessionRecord.MigrationState.LOCAL) {
-                        then.accept(Outcome.MIGRATING);
-                    } else if (entry.client() == null
-                            && entry.session().subscriptionEditor().expel(filter)) {
-                        sessions.endIfEmptied(entry);
-                        afterCommit(then);
-                    } else {
-                        then.accept(Outcome.NOT_FOUND);
-                    }
-                });
+        loop.execute(() -> {
+            SessionEntry entry = sessions.find(clientId);
+            if (entry == null) {
+                then.accept(Outcome.NOT_FOUND);
+            } else if (entry.migrationState() != SessionRecord.MigrationState.LOCAL) {
+                then.accept(Outcome.MIGRATING);
+            } else if (entry.client() == null
+                    && entry.session().subscriptionEditor().expel(filter)) {
+                sessions.endIfEmptied(entry);
+                afterCommit(then);
+            } else {
+                then.accept(Outcome.NOT_FOUND);
+            }
+        });
     }
 
     /**
@@ -172,37 +165,27 @@ public final class ShardAdmin {
      * owns.
      */
     public void purge(Group group, long limit, Consumer<Purged> then) {
-        loop.execute(
-                () -> {
-                    long before = loop.meter().dropped(DropReason.PURGED);
-                    boolean more = groups.discard(group, (int) Math.min(limit, PURGE_BATCH));
-                    long dropped = loop.meter().dropped(DropReason.PURGED) - before;
-                    afterCommit(outcome -> then.accept(new Purged(dropped, more, outcome)));
-                });
+        loop.execute(() -> {
+            long before = loop.meter().dropped(DropReason.PURGED);
+            boolean more = groups.discard(group, (int) Math.min(limit, PURGE_BATCH));
+            long dropped = loop.meter().dropped(DropReason.PURGED) - before;
+            afterCommit(outcome -> then.accept(new Purged(dropped, more, outcome)));
+        });
     }
 
     /** Stores and replicates a removal as an empty publish would, but delivers nothing. */
     void deleteRetained(TopicName topic, BooleanSupplier exists, Consumer<Outcome> then) {
-        loop.execute(
-                () -> {
-                    if (!exists.getAsBoolean()) {
-                        then.accept(Outcome.NOT_FOUND);
-                        return;
-                    }
-                    Publish empty =
-                            new Publish(
-                                    topic,
-                                    new byte[0],
-                                    0,
-                                    true,
-                                    false,
-                                    0,
-                                    -1,
-                                    Publish.NO_PROPERTIES);
-                    retained.publish(new Message(empty, new Publisher("$admin"), 0, loop.now()));
-                    loop.meter().drop(DropReason.RETAINED_DELETED, 1, LogSubject.NODE, topic);
-                    afterCommit(then);
-                });
+        loop.execute(() -> {
+            if (!exists.getAsBoolean()) {
+                then.accept(Outcome.NOT_FOUND);
+                return;
+            }
+            Publish empty =
+                    new Publish(topic, new byte[0], 0, true, false, 0, -1, Publish.NO_PROPERTIES);
+            retained.publish(new Message(empty, new Publisher("$admin"), 0, loop.now()));
+            loop.meter().drop(DropReason.RETAINED_DELETED, 1, LogSubject.NODE, topic);
+            afterCommit(then);
+        });
     }
 
     /** Answers once the shard has handled what is in its mailbox. */
@@ -214,11 +197,10 @@ public final class ShardAdmin {
     public void afterCommit(Consumer<Outcome> then) {
         loop.storage()
                 .afterCommit(
-                        Journal.Action.eitherWay(
-                                () ->
-                                        then.accept(
-                                                loop.storage().hasFailed()
-                                                        ? Outcome.NOT_STORED
-                                                        : Outcome.DONE)));
+                        Journal.Action.eitherWay(() ->
+                                then.accept(
+                                        loop.storage().hasFailed()
+                                                ? Outcome.NOT_STORED
+                                                : Outcome.DONE)));
     }
 }

@@ -88,14 +88,10 @@ public final class ShardDrain {
 
     /** The workers that were finishing their jobs get new ones again. No step may follow. */
     public void cancel() {
-        loop.execute(
-                () ->
-                        finishing
-                                .values()
-                                .forEach(
-                                        each ->
-                                                AckHandler.withholdJobs(
-                                                        each.entry().session(), false)));
+        loop.execute(() ->
+                finishing
+                        .values()
+                        .forEach(each -> AckHandler.withholdJobs(each.entry().session(), false)));
     }
 
     private Step step(int limit, boolean withWorkers) {

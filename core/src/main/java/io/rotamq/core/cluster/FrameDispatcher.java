@@ -250,14 +250,13 @@ final class FrameDispatcher implements Link.Listener {
         Peer peer = cluster.membership().peer(to);
         long stream = index.streamStarted(peer, incarnation);
         AtomicInteger left = new AtomicInteger(node.shards());
-        cluster.onEveryShard(
-                target -> {
-                    target.linkUp(peer, incarnation, stream);
-                    if (left.decrementAndGet() == 0) {
-                        index.streamReady(peer, stream);
-                        cluster.barrier().linkUp(to);
-                    }
-                });
+        cluster.onEveryShard(target -> {
+            target.linkUp(peer, incarnation, stream);
+            if (left.decrementAndGet() == 0) {
+                index.streamReady(peer, stream);
+                cluster.barrier().linkUp(to);
+            }
+        });
         cluster.channels().up(to, incarnation);
     }
 

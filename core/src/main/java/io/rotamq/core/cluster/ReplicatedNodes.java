@@ -284,12 +284,11 @@ public final class ReplicatedNodes {
                         action.run();
                     }
                 };
-        cluster.onEveryShard(
-                shard -> {
-                    if (condition.test(shard)) {
-                        shard.afterCommit(countDown);
-                    }
-                });
+        cluster.onEveryShard(shard -> {
+            if (condition.test(shard)) {
+                shard.afterCommit(countDown);
+            }
+        });
     }
 
     private final class RetiringNode implements HandOverCompletion.Host {

@@ -246,13 +246,12 @@ final class ClientAccess {
                 identity,
                 request,
                 answer ->
-                        loop.execute(
-                                () -> {
-                                    if (answer.failed()) {
-                                        loop.meter().count(Counter.AUTHORIZATION_FAILURES);
-                                    }
-                                    then.accept(answer);
-                                }));
+                        loop.execute(() -> {
+                            if (answer.failed()) {
+                                loop.meter().count(Counter.AUTHORIZATION_FAILURES);
+                            }
+                            then.accept(answer);
+                        }));
     }
 
     /** After a reload, each answer is asked for again before it is used. */
@@ -261,11 +260,10 @@ final class ClientAccess {
         settingsVersion = authorizer.settingsVersion();
         if (cache != null && settingsVersion != before) {
             cache.values()
-                    .forEach(
-                            entry -> {
-                                entry.refreshAt = Long.MIN_VALUE;
-                                entry.usableUntil = Long.MIN_VALUE;
-                            });
+                    .forEach(entry -> {
+                        entry.refreshAt = Long.MIN_VALUE;
+                        entry.usableUntil = Long.MIN_VALUE;
+                    });
         }
     }
 

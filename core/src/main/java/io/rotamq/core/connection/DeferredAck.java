@@ -74,12 +74,11 @@ final class DeferredAck {
 
     /** Any thread. */
     private void resume(Runnable next) {
-        loop.execute(
-                () -> {
-                    if (!sent) {
-                        next.run();
-                    }
-                });
+        loop.execute(() -> {
+            if (!sent) {
+                next.run();
+            }
+        });
     }
 
     private long deadline() {

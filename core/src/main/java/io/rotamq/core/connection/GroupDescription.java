@@ -31,10 +31,8 @@ final class GroupDescription {
     static List<UserProperty> of(
             SubscriptionFilter group, Routes routes, Catalog catalog, int sessionWindow) {
         return catalog.serving(group)
-                .flatMap(
-                        stream ->
-                                stream.group(group)
-                                        .map(each -> durable(each, stream.key(), sessionWindow)))
+                .flatMap(stream ->
+                        stream.group(group).map(each -> durable(each, stream.key(), sessionWindow)))
                 .or(() -> coming(group, catalog, sessionWindow))
                 .orElseGet(() -> plain(routes.settingsOf(group)));
     }

@@ -78,14 +78,13 @@ final class LoginRenewal {
                 .checkLogin(
                         connect,
                         result ->
-                                loop.execute(
-                                        () -> {
-                                            checking = false;
-                                            if (!client.isClosed()) {
-                                                answer(renew(connect, result, peer), peer);
-                                                checkWaiting(peer);
-                                            }
-                                        }));
+                                loop.execute(() -> {
+                                    checking = false;
+                                    if (!client.isClosed()) {
+                                        answer(renew(connect, result, peer), peer);
+                                        checkWaiting(peer);
+                                    }
+                                }));
     }
 
     /** Returns why the login stays as it is; null if it was renewed. */

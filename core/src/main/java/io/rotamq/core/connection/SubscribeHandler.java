@@ -263,14 +263,13 @@ public final class SubscribeHandler {
 
     private static void acknowledge(
             ClientConnection client, StreamSubscribe durable, Runnable reply) {
-        durable.afterCommit(
-                stored -> {
-                    if (stored) {
-                        reply.run();
-                    } else {
-                        client.disconnect(ReasonCode.UNSPECIFIED_ERROR, NOT_STORED);
-                    }
-                });
+        durable.afterCommit(stored -> {
+            if (stored) {
+                reply.run();
+            } else {
+                client.disconnect(ReasonCode.UNSPECIFIED_ERROR, NOT_STORED);
+            }
+        });
     }
 
     /** Retained messages wait too, or one that another node accepts meanwhile would be missed. */

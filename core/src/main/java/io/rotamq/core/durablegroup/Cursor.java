@@ -401,9 +401,8 @@ final class Cursor implements PartitionProgress.Position {
         if (replaying) {
             replayed.writeTo(out);
         }
-        attempts.forEach(
-                (offset, each) ->
-                        out.putLong(offset).putInt(each.deliveries()).putInt(each.failures()));
+        attempts.forEach((offset, each) ->
+                out.putLong(offset).putInt(each.deliveries()).putInt(each.failures()));
         handedOver.forEach(offset -> out.putLong(~offset).putLong(0));
         return out.array();
     }
@@ -442,11 +441,10 @@ final class Cursor implements PartitionProgress.Position {
     static void load(Partition partition, String name, Position start, Callback<Cursor> then) {
         Callback<Long> resolved = then.after(offset -> then.done(new Cursor(offset)));
         Callback<Optional<Log.Cursor>> found =
-                then.after(
-                        saved ->
-                                saved.ifPresentOrElse(
-                                        cursor -> then.done(decode(cursor)),
-                                        () -> partition.resolve(start, resolved)));
+                then.after(saved ->
+                        saved.ifPresentOrElse(
+                                cursor -> then.done(decode(cursor)),
+                                () -> partition.resolve(start, resolved)));
         partition.log().cursor(name, found);
     }
 }

@@ -22,25 +22,17 @@ record CursorMove(PartitionReader reader, long offset, SeekResult missing) {
     static void resolve(PartitionReader reader, Position position, Callback<CursorMove> then) {
         reader.resolve(
                 position,
-                then.after(
-                        offset -> {
-                            long start = reader.partition.start();
-                            if (!(position instanceof Position.Time)
-                                    || offset > start
-                                    || start == 0) {
-                                then.done(new CursorMove(reader, offset, SeekResult.NONE));
-                                return;
-                            }
-                            reader.partition.recordAt(
-                                    start,
-                                    then.after(
-                                            first ->
-                                                    then.done(
-                                                            new CursorMove(
-                                                                    reader,
-                                                                    offset,
-                                                                    truncatedAt(first)))));
-                        }));
+                then.after(offset -> {
+                    long start = reader.partition.start();
+                    if (!(position instanceof Position.Time) || offset > start || start == 0) {
+                        then.done(new CursorMove(reader, offset, SeekResult.NONE));
+                        return;
+                    }
+                    reader.partition.recordAt(
+                            start,
+                            then.after(first ->
+                                    then.done(new CursorMove(reader, offset, truncatedAt(first)))));
+                }));
     }
 
     private static SeekResult truncatedAt(Optional<StreamRecord> first) {
@@ -96,13 +88,12 @@ record CursorMove(PartitionReader reader, long offset, SeekResult missing) {
         long unread = cursor.next();
         dropped.removeFrom(
                 from,
-                then.after(
-                        _ ->
-                                dropped.add(
-                                        at -> cursor.nextUnacknowledged(at, Math.max(at, unread)),
-                                        unread,
-                                        0,
-                                        offset,
-                                        then)));
+                then.after(_ ->
+                        dropped.add(
+                                at -> cursor.nextUnacknowledged(at, Math.max(at, unread)),
+                                unread,
+                                0,
+                                offset,
+                                then)));
     }
 }

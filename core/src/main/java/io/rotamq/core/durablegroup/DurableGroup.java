@@ -115,15 +115,12 @@ public final class DurableGroup {
                 partition,
                 context.definition().cursorName(),
                 start,
-                loaded.after(
-                        cursor -> {
-                            PartitionReader reader =
-                                    new PartitionReader(context, partition, cursor);
-                            Callback<Boolean> last = loaded.after(_ -> loaded.done(reader));
-                            Callback<Boolean> done = last.after(_ -> reader.progress.load(last));
-                            reader.parked.load(
-                                    cursor.next(), done.after(_ -> reader.delays.load(done)));
-                        }));
+                loaded.after(cursor -> {
+                    PartitionReader reader = new PartitionReader(context, partition, cursor);
+                    Callback<Boolean> last = loaded.after(_ -> loaded.done(reader));
+                    Callback<Boolean> done = last.after(_ -> reader.progress.load(last));
+                    reader.parked.load(cursor.next(), done.after(_ -> reader.delays.load(done)));
+                }));
     }
 
     private void withClaims(IntPredicate partitions, Consumer<PartitionClaims> action) {
@@ -204,15 +201,13 @@ public final class DurableGroup {
                 chosen,
                 (each, resolved) ->
                         CursorMove.resolve(readerOf(each), request.position(), resolved),
-                then.after(
-                        moves -> {
-                            if (chosen.stream().anyMatch(each -> find(each) == null)) {
-                                then.failed(stopped);
-                            } else {
-                                Callback.all(
-                                        moves, (each, done) -> move(each, request, done), moved);
-                            }
-                        }));
+                then.after(moves -> {
+                    if (chosen.stream().anyMatch(each -> find(each) == null)) {
+                        then.failed(stopped);
+                    } else {
+                        Callback.all(moves, (each, done) -> move(each, request, done), moved);
+                    }
+                }));
     }
 
     private void move(CursorMove move, SeekRequest request, Callback<SeekResult> then) {
@@ -282,11 +277,10 @@ public final class DurableGroup {
     /** Asks for a round of dispatching; any thread. */
     public void wake() {
         if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
-            context.loop.execute(
-                    () -> {
-                        scheduled.set(false);
-                        dispatch();
-                    });
+            context.loop.execute(() -> {
+                scheduled.set(false);
+                dispatch();
+            });
         }
     }
 

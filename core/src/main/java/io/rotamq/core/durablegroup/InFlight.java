@@ -248,19 +248,15 @@ final class InFlight {
     /** In a later task, since a dispatcher may be in the middle of a call. */
     private void askForReplay(RecordDelivery delivery, long from) {
         PartitionDispatcher dispatcher = delivery.dispatcher;
-        context.loop.execute(
-                () -> {
-                    if (!dispatcher.isClosed() && delivery.worker.worker.checkpointName() != null) {
-                        context.loop
-                                .meter()
-                                .event(
-                                        REPLAY,
-                                        context,
-                                        describe(delivery) + ", from offset " + from);
-                        replay.accept(dispatcher.reader, from);
-                    }
-                    dispatcher.release(delivery);
-                });
+        context.loop.execute(() -> {
+            if (!dispatcher.isClosed() && delivery.worker.worker.checkpointName() != null) {
+                context.loop
+                        .meter()
+                        .event(REPLAY, context, describe(delivery) + ", from offset " + from);
+                replay.accept(dispatcher.reader, from);
+            }
+            dispatcher.release(delivery);
+        });
     }
 
     private void rejected(RecordDelivery delivery, JobResult result) {

@@ -47,18 +47,16 @@ final class JobStatistics {
                 type == GroupType.EXCLUSIVE ? Math.min(1, runnable) : runnable,
                 running.stream().limit(JobStatus.LISTED).map(each -> describe(each, now)).toList(),
                 context.workers.all().stream()
-                        .map(
-                                each -> {
-                                    List<RecordDelivery> own =
-                                            byWorker.getOrDefault(each, List.of());
-                                    String clientId = each.worker.clientId();
-                                    return new JobStatus.WorkerJobs(
-                                            clientId,
-                                            own.size(),
-                                            own.isEmpty() ? 0 : now - own.getFirst().sentAt,
-                                            hasStandby && !active.contains(each),
-                                            explicit.contains(clientId));
-                                })
+                        .map(each -> {
+                            List<RecordDelivery> own = byWorker.getOrDefault(each, List.of());
+                            String clientId = each.worker.clientId();
+                            return new JobStatus.WorkerJobs(
+                                    clientId,
+                                    own.size(),
+                                    own.isEmpty() ? 0 : now - own.getFirst().sentAt,
+                                    hasStandby && !active.contains(each),
+                                    explicit.contains(clientId));
+                        })
                         .toList(),
                 isSampled(context)
                         ? context.sampler.activity(context.loop.clock().wallMillis())
@@ -149,15 +147,14 @@ final class JobStatistics {
                 Math.clamp(blocked + evicted, 0, Integer.MAX_VALUE),
                 oldest.stream()
                         .sorted(KeyQueue.OLDEST_FIRST)
-                        .map(
-                                queue ->
-                                        new GroupStatus.BlockedKey(
-                                                queue.key,
-                                                queue.head(),
-                                                queue.queued(),
-                                                adopted.contains(queue.head())
-                                                        ? KeyQueue.UNACKNOWLEDGED
-                                                        : queue.obstacle()))
+                        .map(queue ->
+                                new GroupStatus.BlockedKey(
+                                        queue.key,
+                                        queue.head(),
+                                        queue.queued(),
+                                        adopted.contains(queue.head())
+                                                ? KeyQueue.UNACKNOWLEDGED
+                                                : queue.obstacle()))
                         .toList());
     }
 

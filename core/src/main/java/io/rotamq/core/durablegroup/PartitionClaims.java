@@ -185,12 +185,9 @@ final class PartitionClaims {
 
     Stream<AwayWorker> away() {
         return leases.away(context.loop.now())
-                .map(
-                        each ->
-                                new AwayWorker(
-                                        each.clientId(),
-                                        of(each.worker()).size(),
-                                        each.millisLeft()));
+                .map(each ->
+                        new AwayWorker(
+                                each.clientId(), of(each.worker()).size(), each.millisLeft()));
     }
 
     void receive(LeaseReport report, @Nullable Consumer<LeaseConfirmation> reply) {

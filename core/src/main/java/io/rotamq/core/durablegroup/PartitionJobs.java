@@ -126,25 +126,18 @@ public final class PartitionJobs {
         reader.read(
                 first,
                 (int) (last - first + 1),
-                then.after(
-                        records -> {
-                            long read = records.isEmpty() ? first : records.getLast().offset();
-                            List<StreamRecord> jobs =
-                                    records.stream()
-                                            .filter(
-                                                    each ->
-                                                            ceiling.applyAsLong(each.offset())
-                                                                    == each.offset())
-                                            .filter(
-                                                    each ->
-                                                            isJob(each)
-                                                                    && !partition
-                                                                            .purged()
-                                                                            .contains(
-                                                                                    each.offset()))
-                                            .toList();
-                            whileOpen(then).done(new Batch(jobs, ceiling.applyAsLong(read + 1)));
-                        }));
+                then.after(records -> {
+                    long read = records.isEmpty() ? first : records.getLast().offset();
+                    List<StreamRecord> jobs =
+                            records.stream()
+                                    .filter(each ->
+                                            ceiling.applyAsLong(each.offset()) == each.offset())
+                                    .filter(each ->
+                                            isJob(each)
+                                                    && !partition.purged().contains(each.offset()))
+                                    .toList();
+                    whileOpen(then).done(new Batch(jobs, ceiling.applyAsLong(read + 1)));
+                }));
     }
 
     /** Unread records count, whether or not they are for this group. */
@@ -185,11 +178,8 @@ public final class PartitionJobs {
         } else {
             reader.dropped.contains(
                     job.offset(),
-                    then.after(
-                            dropped ->
-                                    then.done(
-                                            Optional.of(
-                                                    dropped ? job.dropped(job.record()) : job))));
+                    then.after(dropped ->
+                            then.done(Optional.of(dropped ? job.dropped(job.record()) : job))));
         }
     }
 
@@ -202,45 +192,39 @@ public final class PartitionJobs {
         }
         reader.recordAt(
                 offset,
-                then.after(
-                        found -> {
-                            StreamRecord record =
-                                    found.filter(each -> each.offset() == offset).orElse(null);
-                            if (record == null) {
-                                JobId id = new JobId(streamId(offset), partition.index(), offset);
-                                whileOpen(then)
-                                        .done(
-                                                Optional.of(
-                                                        JobSnapshot.finished(
-                                                                id,
-                                                                partition.index(),
-                                                                offset,
-                                                                null)));
-                            } else {
-                                describe(
-                                        isJob(record) ? List.of(record) : List.of(),
-                                        then.after(jobs -> then.done(jobs.stream().findFirst())));
-                            }
-                        }));
+                then.after(found -> {
+                    StreamRecord record =
+                            found.filter(each -> each.offset() == offset).orElse(null);
+                    if (record == null) {
+                        JobId id = new JobId(streamId(offset), partition.index(), offset);
+                        whileOpen(then)
+                                .done(
+                                        Optional.of(
+                                                JobSnapshot.finished(
+                                                        id, partition.index(), offset, null)));
+                    } else {
+                        describe(
+                                isJob(record) ? List.of(record) : List.of(),
+                                then.after(jobs -> then.done(jobs.stream().findFirst())));
+                    }
+                }));
     }
 
     public void describe(List<StreamRecord> records, Callback<List<JobSnapshot>> then) {
         reader.failing.read(
                 records.stream().map(StreamRecord::offset).toList(),
-                then.after(
-                        histories -> {
-                            Map<Long, RecordDelivery> running =
-                                    records.isEmpty() ? Map.of() : running();
-                            List<JobSnapshot> jobs = new ArrayList<>();
-                            for (StreamRecord record : records) {
-                                jobs.add(
-                                        snapshot(
-                                                record,
-                                                histories.get(record.offset()),
-                                                running.get(record.offset())));
-                            }
-                            whileOpen(then).done(jobs);
-                        }));
+                then.after(histories -> {
+                    Map<Long, RecordDelivery> running = records.isEmpty() ? Map.of() : running();
+                    List<JobSnapshot> jobs = new ArrayList<>();
+                    for (StreamRecord record : records) {
+                        jobs.add(
+                                snapshot(
+                                        record,
+                                        histories.get(record.offset()),
+                                        running.get(record.offset())));
+                    }
+                    whileOpen(then).done(jobs);
+                }));
     }
 
     private JobSnapshot snapshot(
@@ -308,35 +292,31 @@ public final class PartitionJobs {
                 offset -> Objects.requireNonNullElse(offsets.ceiling(offset), -1L),
                 from,
                 SPAN,
-                then.after(
-                        batch ->
-                                giveUp(
-                                        batch.records(),
-                                        skipped,
-                                        then.after(
-                                                _ -> skip(offsets, batch.next(), skipped, then)))));
+                then.after(batch ->
+                        giveUp(
+                                batch.records(),
+                                skipped,
+                                then.after(_ -> skip(offsets, batch.next(), skipped, then)))));
     }
 
     private void giveUp(List<StreamRecord> records, List<Long> skipped, Callback<List<Long>> then) {
         List<Long> offsets = records.stream().map(StreamRecord::offset).toList();
         reader.failing.read(
                 offsets,
-                then.after(
-                        histories -> {
-                            List<StreamRecord> taken = new ArrayList<>();
-                            for (StreamRecord record : records) {
-                                if (reader.failing.contains(record.offset())
-                                        && dispatcher.takeOut(record)) {
-                                    taken.add(record);
-                                    skipped.add(record.offset());
-                                }
-                            }
-                            Callback.all(
-                                    taken,
-                                    (record, done) ->
-                                            giveUp(record, histories.get(record.offset()), done),
-                                    then);
-                        }));
+                then.after(histories -> {
+                    List<StreamRecord> taken = new ArrayList<>();
+                    for (StreamRecord record : records) {
+                        if (reader.failing.contains(record.offset())
+                                && dispatcher.takeOut(record)) {
+                            taken.add(record);
+                            skipped.add(record.offset());
+                        }
+                    }
+                    Callback.all(
+                            taken,
+                            (record, done) -> giveUp(record, histories.get(record.offset()), done),
+                            then);
+                }));
     }
 
     private void giveUp(StreamRecord record, @Nullable JobHistory history, Callback<Long> then) {
@@ -406,16 +386,15 @@ public final class PartitionJobs {
 
     /** What a replaced dispatcher knows is no longer true. */
     private <T> Callback<T> whileOpen(Callback<T> then) {
-        return then.after(
-                result -> {
-                    if (dispatcher.isClosed()) {
-                        then.failed(
-                                StreamException.unavailable(
-                                        "the group has been moved, changed or deleted meanwhile in partition %d; list its jobs again"
-                                                .formatted(partition.index())));
-                    } else {
-                        then.done(result);
-                    }
-                });
+        return then.after(result -> {
+            if (dispatcher.isClosed()) {
+                then.failed(
+                        StreamException.unavailable(
+                                "the group has been moved, changed or deleted meanwhile in partition %d; list its jobs again"
+                                        .formatted(partition.index())));
+            } else {
+                then.done(result);
+            }
+        });
     }
 }

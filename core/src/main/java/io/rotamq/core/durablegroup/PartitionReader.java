@@ -223,14 +223,13 @@ final class PartitionReader {
         parked.read(
                 from,
                 max,
-                then.after(
-                        found -> {
-                            if (found.isEmpty()) {
-                                partition.read(from, max, then);
-                            } else {
-                                then.done(found);
-                            }
-                        }));
+                then.after(found -> {
+                    if (found.isEmpty()) {
+                        partition.read(from, max, then);
+                    } else {
+                        then.done(found);
+                    }
+                }));
     }
 
     private boolean isInRows(long from) {
@@ -262,20 +261,18 @@ final class PartitionReader {
         Position absolute = Position.absolute(position, context.loop.clock().wallMillis());
         partition.resolve(
                 absolute,
-                then.after(
-                        offset -> {
-                            if (offset > partition.start()) {
-                                then.done(offset);
-                                return;
-                            }
-                            switch (absolute) {
-                                case Position.Earliest() -> then.done(0L);
-                                case Position.Offset(long at) ->
-                                        then.done(Math.clamp(at, 0, offset));
-                                case Position.Time(long at) -> parked.search(at, offset, then);
-                                case Position.Latest _, Position.Ago _ -> then.done(offset);
-                            }
-                        }));
+                then.after(offset -> {
+                    if (offset > partition.start()) {
+                        then.done(offset);
+                        return;
+                    }
+                    switch (absolute) {
+                        case Position.Earliest() -> then.done(0L);
+                        case Position.Offset(long at) -> then.done(Math.clamp(at, 0, offset));
+                        case Position.Time(long at) -> parked.search(at, offset, then);
+                        case Position.Latest _, Position.Ago _ -> then.done(offset);
+                    }
+                }));
     }
 
     /** Counts the record if its Message Expiry Interval has passed [MQTT-3.3.2-5]. */
@@ -414,19 +411,18 @@ final class PartitionReader {
     void saveUnreadFrom(long offset, Callback<Long> then) {
         // The second write follows whatever was still being parked during the first.
         Callback<Long> rewind =
-                then.after(
-                        _ -> {
-                            parked.close();
-                            cursor.unreadFrom(offset);
-                            cursor.replayed = new ReplayedRange(offset, partition.end());
-                            partition
-                                    .log()
-                                    .saveCursor(
-                                            context.definition().cursorName(),
-                                            cursor.logPosition(),
-                                            cursor.encode(),
-                                            then);
-                        });
+                then.after(_ -> {
+                    parked.close();
+                    cursor.unreadFrom(offset);
+                    cursor.replayed = new ReplayedRange(offset, partition.end());
+                    partition
+                            .log()
+                            .saveCursor(
+                                    context.definition().cursorName(),
+                                    cursor.logPosition(),
+                                    cursor.encode(),
+                                    then);
+                });
         save(rewind);
     }
 

@@ -114,10 +114,9 @@ final class PendingRetries {
     void sweep() {
         if (!overdue.isEmpty()) {
             List.copyOf(overdue.keySet()).stream()
-                    .filter(
-                            offset ->
-                                    dispatcher.isClosed()
-                                            || !dispatcher.reader.cursor.isUnacknowledged(offset))
+                    .filter(offset ->
+                            dispatcher.isClosed()
+                                    || !dispatcher.reader.cursor.isUnacknowledged(offset))
                     .forEach(this::supersede);
         }
     }

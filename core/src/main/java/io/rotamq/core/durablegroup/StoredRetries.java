@@ -209,30 +209,27 @@ final class StoredRetries {
     void endNow(List<Long> offsets, Callback<List<Long>> then) {
         failing.summaries(
                 offsets.stream().filter(cursor::isDelayed).toList(),
-                then.after(
-                        found -> {
-                            List<Long> ended = new ArrayList<>();
-                            found.forEach(
-                                    (offset, summary) -> {
-                                        Cursor.Attempts attempts =
-                                                new Cursor.Attempts(
-                                                        summary.deliveries(), summary.failures());
-                                        if (dispatcher != null
-                                                && isOpen()
-                                                && cancel(
-                                                        new Job(
-                                                                summary.nextTry(),
-                                                                offset,
-                                                                0,
-                                                                attempts,
-                                                                summary.run()))) {
-                                            dispatcher.delayEnded(offset);
-                                            ended.add(offset);
-                                        }
-                                    });
-                            context.wake.run();
-                            then.done(ended);
-                        }));
+                then.after(found -> {
+                    List<Long> ended = new ArrayList<>();
+                    found.forEach((offset, summary) -> {
+                        Cursor.Attempts attempts =
+                                new Cursor.Attempts(summary.deliveries(), summary.failures());
+                        if (dispatcher != null
+                                && isOpen()
+                                && cancel(
+                                        new Job(
+                                                summary.nextTry(),
+                                                offset,
+                                                0,
+                                                attempts,
+                                                summary.run()))) {
+                            dispatcher.delayEnded(offset);
+                            ended.add(offset);
+                        }
+                    });
+                    context.wake.run();
+                    then.done(ended);
+                }));
     }
 
     void tick() {

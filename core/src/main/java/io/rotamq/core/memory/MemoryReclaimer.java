@@ -94,11 +94,10 @@ public final class MemoryReclaimer implements MemoryBudget.Listener {
             return;
         }
         Queues shard = shards.get(index);
-        shard.execute(
-                () -> {
-                    action.accept(shard);
-                    visit(index + 1, action, then);
-                });
+        shard.execute(() -> {
+            action.accept(shard);
+            visit(index + 1, action, then);
+        });
     }
 
     /**

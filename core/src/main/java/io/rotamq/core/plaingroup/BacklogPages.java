@@ -141,10 +141,8 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
     void purgeTail(long now) {
         List<BacklogEntry> dead = new ArrayList<>(0);
         paged.tail()
-                .removeIf(
-                        entry ->
-                                backlog.expiries.isExpired(entry.message(), now)
-                                        && dead.add(entry));
+                .removeIf(entry ->
+                        backlog.expiries.isExpired(entry.message(), now) && dead.add(entry));
         for (BacklogEntry entry : dead) {
             tailCost -= BacklogEntry.cost(entry.message());
             owner.accounting().discard(group, entry, DropReason.EXPIRED);

@@ -416,14 +416,13 @@ public final class PublishPipeline {
             // A duplicate writes nothing, but the first copy may still be uncommitted.
             commit.mustCommit();
         }
-        commit.onSettled(
-                () -> {
-                    if (commit.hasFailed()) {
-                        callback.failed();
-                    } else {
-                        callback.committed();
-                    }
-                });
+        commit.onSettled(() -> {
+            if (commit.hasFailed()) {
+                callback.failed();
+            } else {
+                callback.committed();
+            }
+        });
         commit.submit();
     }
 

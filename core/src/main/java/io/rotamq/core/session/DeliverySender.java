@@ -200,12 +200,11 @@ final class DeliverySender {
         }
         messageStore
                 .journal()
-                .afterCommit(
-                        () -> {
-                            if (isCurrent(to)) {
-                                to.send(pubrel);
-                            }
-                        });
+                .afterCommit(() -> {
+                    if (isCurrent(to)) {
+                        to.send(pubrel);
+                    }
+                });
     }
 
     @SuppressWarnings("ReferenceEquality") // compares by identity

@@ -35,23 +35,21 @@ final class GroupNotifier {
 
     /** Updates the groups' rotations after the session has connected or disconnected. */
     void refreshRotations() {
-        forEach(
-                worker -> {
-                    worker.group().workers().refresh(worker);
-                    routes.workerChanged(worker);
-                });
+        forEach(worker -> {
+            worker.group().workers().refresh(worker);
+            routes.workerChanged(worker);
+        });
     }
 
     /**
      * Asks each group with a backlog to dispatch again, because its available workers have changed.
      */
     void requestDispatch() {
-        forEach(
-                worker -> {
-                    if (worker.group().pending() > 0) {
-                        port.requestDispatch(worker.group());
-                    }
-                });
+        forEach(worker -> {
+            if (worker.group().pending() > 0) {
+                port.requestDispatch(worker.group());
+            }
+        });
     }
 
     /**
@@ -153,12 +151,11 @@ final class GroupNotifier {
      */
     List<Group> orderedGroups() {
         List<Group> groups = new ArrayList<>(0);
-        forEach(
-                worker -> {
-                    if (worker.group().hasAffinity()) {
-                        groups.add(worker.group());
-                    }
-                });
+        forEach(worker -> {
+            if (worker.group().hasAffinity()) {
+                groups.add(worker.group());
+            }
+        });
         return groups;
     }
 

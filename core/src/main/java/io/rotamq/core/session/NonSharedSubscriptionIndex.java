@@ -119,9 +119,8 @@ public final class NonSharedSubscriptionIndex {
 
     List<Grant> grants(Session session, Message message) {
         return Arrays.stream(resolve(message.topic()))
-                .filter(
-                        target ->
-                                target.session() == session && mayReceive(session, message.topic()))
+                .filter(target ->
+                        target.session() == session && mayReceive(session, message.topic()))
                 .map(target -> target.grantFor(message))
                 .filter(Objects::nonNull)
                 .toList();
@@ -175,14 +174,13 @@ public final class NonSharedSubscriptionIndex {
             bySession.computeIfAbsent(s.session(), session -> new ArrayList<>(2)).add(s);
         }
         List<NonSharedSubscriber> targets = new ArrayList<>(bySession.size());
-        bySession.forEach(
-                (session, parts) -> {
-                    if (merges(session, parts)) {
-                        targets.add(target(session, parts));
-                    } else {
-                        parts.forEach(part -> targets.add(single(part)));
-                    }
-                });
+        bySession.forEach((session, parts) -> {
+            if (merges(session, parts)) {
+                targets.add(target(session, parts));
+            } else {
+                parts.forEach(part -> targets.add(single(part)));
+            }
+        });
         return targets.toArray(NonSharedSubscriber[]::new);
     }
 

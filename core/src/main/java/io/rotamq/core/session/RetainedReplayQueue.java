@@ -75,14 +75,13 @@ final class RetainedReplayQueue {
 
     /** Cancels the replays of a removed subscription [MQTT-3.10.4-2]. */
     void stop(SubscriptionFilter filter) {
-        replays.removeIf(
-                replay -> {
-                    boolean stops = replay.filter().equals(filter);
-                    if (stops) {
-                        state.execute(new SessionChange.ReplayFinished(replay));
-                    }
-                    return stops;
-                });
+        replays.removeIf(replay -> {
+            boolean stops = replay.filter().equals(filter);
+            if (stops) {
+                state.execute(new SessionChange.ReplayFinished(replay));
+            }
+            return stops;
+        });
     }
 
     /** Adds a recovered replay, which continues when the client connects. */

@@ -377,12 +377,8 @@ final class SessionPages implements PagedQueue.Host<QueuedDelivery> {
     }
 
     private void appendAll(QueueSegment segment, List<QueuedDelivery> deliveries) {
-        deliveries.forEach(
-                each ->
-                        append(
-                                segment,
-                                each.message(),
-                                SessionRecordWriter.options(each.grant(), false)));
+        deliveries.forEach(each ->
+                append(segment, each.message(), SessionRecordWriter.options(each.grant(), false)));
         paged.saveChanges(segment);
     }
 

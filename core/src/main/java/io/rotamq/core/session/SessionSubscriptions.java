@@ -242,9 +242,7 @@ final class SessionSubscriptions {
 
     boolean matchesNonShared(Message message) {
         return values().stream()
-                .anyMatch(
-                        each ->
-                                each.worker() == null
-                                        && each.filter().filter().matches(message.topic()));
+                .anyMatch(each ->
+                        each.worker() == null && each.filter().filter().matches(message.topic()));
     }
 }

@@ -63,10 +63,9 @@ final class ClientDeclarations {
                 text == null
                         ? Position.EARLIEST
                         : Position.parse(text)
-                                .orElseThrow(
-                                        () ->
-                                                StreamException.invalid(
-                                                        "start must be " + Position.ALLOWED));
+                                .orElseThrow(() ->
+                                        StreamException.invalid(
+                                                "start must be " + Position.ALLOWED));
         GroupDefinition declared =
                 new GroupDefinition(
                         0,
@@ -95,11 +94,10 @@ final class ClientDeclarations {
                 Callback.of(
                         _ -> loop.execute(this::committed),
                         problem ->
-                                loop.execute(
-                                        () -> {
-                                            failures.put(group, problem);
-                                            committed();
-                                        })));
+                                loop.execute(() -> {
+                                    failures.put(group, problem);
+                                    committed();
+                                })));
         uncommitted++;
     }
 

@@ -99,11 +99,10 @@ public final class DelayedStore implements DelayedQueue.Host {
     /** Has the stream's leader answer. */
     public void request(DelayedRequest request, Callback<DelayedReply> then) {
         Callback<DelayedReply> noted =
-                then.after(
-                        reply -> {
-                            note(reply.totals());
-                            then.done(reply);
-                        });
+                then.after(reply -> {
+                    note(reply.totals());
+                    then.done(reply);
+                });
         synchronized (streams) {
             StreamDefinition stream = DelayedStream.in(streams.catalog()).orElse(null);
             if (stream == null) {

@@ -55,11 +55,10 @@ final class DryRunBackend implements StreamBackend {
         Callback.<StreamDefinition, Boolean>all(
                 after.streams(),
                 (stream, done) -> checkStarts(stream, before.missing(stream), done),
-                then.after(
-                        _ -> {
-                            copy.adopt(next);
-                            then.done(next);
-                        }));
+                then.after(_ -> {
+                    copy.adopt(next);
+                    then.done(next);
+                }));
     }
 
     @Override

@@ -48,11 +48,10 @@ final class FormerDefaults {
                 meant.contains(stream.id()) ? stream.retention() : retention(stream),
                 stream.clientSubscriptions(),
                 stream.groups().stream()
-                        .map(
-                                each ->
-                                        meant.contains(each.id())
-                                                ? each
-                                                : each.withOptions(options(each.options())))
+                        .map(each ->
+                                meant.contains(each.id())
+                                        ? each
+                                        : each.withOptions(options(each.options())))
                         .toList(),
                 stream.gate(),
                 stream.slots());

@@ -211,11 +211,10 @@ public final class OwnedPartitions {
                         Callback.<Partition, Long>all(
                                 partitions(),
                                 Partition::open,
-                                opened.after(
-                                        ends -> {
-                                            loop.schedule(loop.now(), this::tick);
-                                            opened.done(ends);
-                                        })),
+                                opened.after(ends -> {
+                                    loop.schedule(loop.now(), this::tick);
+                                    opened.done(ends);
+                                })),
                 then);
     }
 
@@ -308,20 +307,19 @@ public final class OwnedPartitions {
     }
 
     public void jobs(Partition partition, JobRequest request, Callback<JobReply> then) {
-        loop.execute(
-                () -> {
-                    DurableGroup group = groups.get(request.groupId());
-                    PartitionJobs jobs = group == null ? null : group.jobs(partition);
-                    if (jobs == null) {
-                        then.failed(
-                                StreamException.unavailable(
-                                        "the group is not running in partition "
-                                                + partition.index()
-                                                + " now; try again"));
-                    } else {
-                        new JobOperation(jobs, request, then).start();
-                    }
-                });
+        loop.execute(() -> {
+            DurableGroup group = groups.get(request.groupId());
+            PartitionJobs jobs = group == null ? null : group.jobs(partition);
+            if (jobs == null) {
+                then.failed(
+                        StreamException.unavailable(
+                                "the group is not running in partition "
+                                        + partition.index()
+                                        + " now; try again"));
+            } else {
+                new JobOperation(jobs, request, then).start();
+            }
+        });
     }
 
     public void gaps(Partition partition, GapRequest request, Callback<List<WaitingKey>> then) {
@@ -329,68 +327,61 @@ public final class OwnedPartitions {
     }
 
     void countDeadLetters(Callback<List<DeadLetterReply>> then) {
-        loop.execute(
-                () ->
-                        Callback.all(
-                                partitions(),
-                                (each, done) -> deadLetters(each, DeadLetterRequest.COUNT, done),
-                                then));
+        loop.execute(() ->
+                Callback.all(
+                        partitions(),
+                        (each, done) -> deadLetters(each, DeadLetterRequest.COUNT, done),
+                        then));
     }
 
     public void read(
             Partition partition, Position from, int max, Callback<List<StreamRecord>> then) {
-        loop.execute(
-                () ->
-                        partition.resolve(
-                                from,
-                                then.after(offset -> partition.readUnpurged(offset, max, then))));
+        loop.execute(() ->
+                partition.resolve(
+                        from, then.after(offset -> partition.readUnpurged(offset, max, then))));
     }
 
     void preview(int partition, String key, Consumer<List<DispatchPreview>> then) {
-        loop.execute(
-                () ->
-                        then.accept(
-                                groups.values().stream()
-                                        .flatMap(each -> each.preview(partition, key).stream())
-                                        .toList()));
+        loop.execute(() ->
+                then.accept(
+                        groups.values().stream()
+                                .flatMap(each -> each.preview(partition, key).stream())
+                                .toList()));
     }
 
     public void status(Callback<StreamStatus> then) {
-        loop.execute(
-                () ->
-                        then.done(
-                                new StreamStatus(
-                                        definition,
-                                        appended,
-                                        sizes(),
-                                        groups.values().stream().map(DurableGroup::status).toList(),
-                                        List.of(),
-                                        gates.figures(),
-                                        keys.sample(partitions.values()))));
+        loop.execute(() ->
+                then.done(
+                        new StreamStatus(
+                                definition,
+                                appended,
+                                sizes(),
+                                groups.values().stream().map(DurableGroup::status).toList(),
+                                List.of(),
+                                gates.figures(),
+                                keys.sample(partitions.values()))));
     }
 
     public List<StreamStatus.PartitionStatus> sizes() {
         return partitions.values().stream()
-                .map(
-                        each ->
-                                new StreamStatus.PartitionStatus(
-                                        each.index(),
-                                        each.start(),
-                                        each.end(),
-                                        retention.enforcer.bytes(each),
-                                        null,
-                                        each.purged().count(each.start(), each.end())))
+                .map(each ->
+                        new StreamStatus.PartitionStatus(
+                                each.index(),
+                                each.start(),
+                                each.end(),
+                                retention.enforcer.bytes(each),
+                                null,
+                                each.purged().count(each.start(), each.end())))
                 .toList();
     }
 
     /** Stops delivering; publishes are still stored. */
     public void stop() {
-        loop.execute(
-                () -> {
-                    stopped = true;
-                    retention.stop();
-                    groups.values().forEach(DurableGroup::stop);
-                });
+        loop.execute(() -> {
+            stopped = true;
+            retention.stop();
+            groups.values().forEach(DurableGroup::stop);
+        });
     }
 
     void delete(Callback<List<Long>> then) {

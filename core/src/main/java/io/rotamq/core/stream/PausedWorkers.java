@@ -38,10 +38,8 @@ public final class PausedWorkers {
 
     private void removeEnded() {
         reports.entrySet()
-                .removeIf(
-                        each ->
-                                !each.getKey().isOnline()
-                                        || each.getKey().window().epoch()
-                                                != each.getValue().connection);
+                .removeIf(each ->
+                        !each.getKey().isOnline()
+                                || each.getKey().window().epoch() != each.getValue().connection);
     }
 }

@@ -153,10 +153,9 @@ public final class Redrive implements DeadLetterQueue.Groups {
         return JobId.parse(
                         Objects.requireNonNullElseGet(
                                 letter.jobId(), () -> earlierId(letter, stream)))
-                .map(
-                        job ->
-                                new RedrivenJob(job, letter.jobTime(), id)
-                                        .encode(letter.original(), letter.publisher(), key, target))
+                .map(job ->
+                        new RedrivenJob(job, letter.jobTime(), id)
+                                .encode(letter.original(), letter.publisher(), key, target))
                 .orElseGet(() -> withoutId(letter, id, key, target));
     }
 

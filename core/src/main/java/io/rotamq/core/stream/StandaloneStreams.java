@@ -136,19 +136,16 @@ final class StandaloneStreams implements StreamBackend {
                     .forEach(each -> steps.add(done -> unsubscribe(stream, each, after, done)));
         }
         Map<Long, Cutover> cutovers = beginCutovers(changed, before);
-        steps.add(
-                done -> {
-                    install(after);
-                    done.done(List.of());
-                });
+        steps.add(done -> {
+            install(after);
+            done.done(List.of());
+        });
         for (StreamDefinition next : changed) {
             new CatalogRecord(next, false).put(batch);
             Cutover cutover = cutovers.get(next.id());
             for (GroupDefinition each : before.missing(next)) {
-                steps.add(
-                        done ->
-                                subscribe(
-                                        stream(next), each, true, Cutover.of(cutover, each), done));
+                steps.add(done ->
+                        subscribe(stream(next), each, true, Cutover.of(cutover, each), done));
             }
             steps.add(done -> stream(next).owned().update(next, done));
         }
@@ -157,11 +154,8 @@ final class StandaloneStreams implements StreamBackend {
             steps.add(done -> purge(Objects.requireNonNull(running.remove(old.id())), old, done));
         }
         Callback.all(steps, Step::start, then.after(_ -> then.done(after)));
-        cutovers.forEach(
-                (id, cutover) ->
-                        Objects.requireNonNull(running.get(id))
-                                .loop()
-                                .execute(cutover::startAlone));
+        cutovers.forEach((id, cutover) ->
+                Objects.requireNonNull(running.get(id)).loop().execute(cutover::startAlone));
     }
 
     private Map<Long, Cutover> beginCutovers(List<StreamDefinition> changed, Catalog before) {

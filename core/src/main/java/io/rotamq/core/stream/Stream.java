@@ -224,10 +224,8 @@ public final class Stream implements TargetStream {
         StreamDefinition now = (base == null ? this : base).definition;
         long skipping = skipping(live);
         List<GroupDefinition> readers = new ArrayList<>(now.groups());
-        readers.removeIf(
-                each ->
-                        each.id() == skipping
-                                || (each.change() != null && each.change().isSealed()));
+        readers.removeIf(each ->
+                each.id() == skipping || (each.change() != null && each.change().isSealed()));
         GroupDefinition coming = streams.catalog().reservedStreams().get(now.name());
         if (coming != null) {
             readers.add(coming.changed());
@@ -327,11 +325,10 @@ public final class Stream implements TargetStream {
             return;
         }
         postedBytes.addAndGet(record.length);
-        loop.execute(
-                () -> {
-                    postedBytes.addAndGet(-record.length);
-                    partition.append(record, back);
-                });
+        loop.execute(() -> {
+            postedBytes.addAndGet(-record.length);
+            partition.append(record, back);
+        });
     }
 
     private record OnShard(EventLoop loop, AppendListener listener) implements AppendListener {

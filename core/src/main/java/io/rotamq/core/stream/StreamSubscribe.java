@@ -133,11 +133,9 @@ public final class StreamSubscribe {
                 streams.catalog().streams().stream()
                         .flatMap(stream -> stream.groups().stream())
                         .map(GroupDefinition::group)
-                        .filter(
-                                each ->
-                                        each.filter().equals(group.filter())
-                                                || Objects.equals(
-                                                        each.shareName(), group.shareName()))
+                        .filter(each ->
+                                each.filter().equals(group.filter())
+                                        || Objects.equals(each.shareName(), group.shareName()))
                         .map(each -> "'" + each + "'")
                         .sorted()
                         .toList();

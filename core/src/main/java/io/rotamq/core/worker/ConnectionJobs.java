@@ -143,10 +143,8 @@ public final class ConnectionJobs {
     public int beyondPubacks() {
         return trackers.stream()
                         .flatMap(JobTracker::jobs)
-                        .mapToInt(
-                                job ->
-                                        (job.state == Job.State.ENDED ? 0 : 1)
-                                                - (job.awaitsPuback ? 1 : 0))
+                        .mapToInt(job ->
+                                (job.state == Job.State.ENDED ? 0 : 1) - (job.awaitsPuback ? 1 : 0))
                         .sum()
                 + (lease == null ? 0 : lease.claimed());
     }

@@ -250,10 +250,9 @@ public abstract class LinkContract {
         await().atMost(Duration.ofSeconds(30))
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(5))
-                .until(
-                        () -> {
-                            turn();
-                            return condition.call();
-                        });
+                .until(() -> {
+                    turn();
+                    return condition.call();
+                });
     }
 }

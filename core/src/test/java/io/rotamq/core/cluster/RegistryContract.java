@@ -211,11 +211,10 @@ public abstract class RegistryContract {
         until(() -> replica.values().size() == 1000);
         assertThat(outcomes).allMatch(each -> each.told().equals(List.of("written")));
         replica.entries()
-                .forEach(
-                        (key, entry) -> {
-                            int number = Integer.parseInt(key.substring(1));
-                            assertThat(entry.revision()).isEqualTo(outcomes.get(number).revision());
-                        });
+                .forEach((key, entry) -> {
+                    int number = Integer.parseInt(key.substring(1));
+                    assertThat(entry.revision()).isEqualTo(outcomes.get(number).revision());
+                });
     }
 
     @Test
@@ -223,12 +222,11 @@ public abstract class RegistryContract {
         List<Outcome> outcomes = new ArrayList<>();
         Registry node = open();
         Replica listening = new Replica();
-        listening.afterEach(
-                () -> {
-                    if (outcomes.size() < 3) {
-                        outcomes.add(write(node, Write.put("n" + outcomes.size(), "", false)));
-                    }
-                });
+        listening.afterEach(() -> {
+            if (outcomes.size() < 3) {
+                outcomes.add(write(node, Write.put("n" + outcomes.size(), "", false)));
+            }
+        });
         nodes.put(node, listening);
         node.watch(listening);
         until(() -> listening.values().size() == 3);
@@ -382,23 +380,21 @@ public abstract class RegistryContract {
     /** Tries until it succeeds: just after a change of leases or connections a write may fail. */
     private void until(Supplier<Outcome> attempt, Predicate<Outcome> success) {
         Outcome[] last = {attempt.get()};
-        until(
-                () -> {
-                    if (last[0].isTold() && !success.test(last[0])) {
-                        last[0] = attempt.get();
-                    }
-                    return success.test(last[0]);
-                });
+        until(() -> {
+            if (last[0].isTold() && !success.test(last[0])) {
+                last[0] = attempt.get();
+            }
+            return success.test(last[0]);
+        });
     }
 
     private void until(BooleanSupplier holds) {
         await().pollInterval(Duration.ofMillis(2))
                 .pollDelay(Duration.ZERO)
                 .atMost(Duration.ofSeconds(30))
-                .until(
-                        () -> {
-                            turn();
-                            return holds.getAsBoolean();
-                        });
+                .until(() -> {
+                    turn();
+                    return holds.getAsBoolean();
+                });
     }
 }

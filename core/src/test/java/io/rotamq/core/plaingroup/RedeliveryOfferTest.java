@@ -39,23 +39,21 @@ class RedeliveryOfferTest {
         boolean[] reclaims = new boolean[RACES];
         try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
             Future<?> group =
-                    threads.submit(
-                            () -> {
-                                start.await();
-                                for (int i = 0; i < RACES; i++) {
-                                    takes[i] = offers[i].take();
-                                }
-                                return null;
-                            });
+                    threads.submit(() -> {
+                        start.await();
+                        for (int i = 0; i < RACES; i++) {
+                            takes[i] = offers[i].take();
+                        }
+                        return null;
+                    });
             Future<?> session =
-                    threads.submit(
-                            () -> {
-                                start.await();
-                                for (int i = 0; i < RACES; i++) {
-                                    reclaims[i] = offers[i].reclaim();
-                                }
-                                return null;
-                            });
+                    threads.submit(() -> {
+                        start.await();
+                        for (int i = 0; i < RACES; i++) {
+                            reclaims[i] = offers[i].reclaim();
+                        }
+                        return null;
+                    });
             group.get();
             session.get();
         }

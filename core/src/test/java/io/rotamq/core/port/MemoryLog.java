@@ -85,50 +85,47 @@ public final class MemoryLog implements Log {
 
     @Override
     public void takeover(long epoch, Answer answer) {
-        queue.add(
-                () -> {
-                    if (failure == null && epoch > owner) {
-                        owner = epoch;
-                        answer.done(end);
-                    } else {
-                        refuse(answer);
-                    }
-                });
+        queue.add(() -> {
+            if (failure == null && epoch > owner) {
+                owner = epoch;
+                answer.done(end);
+            } else {
+                refuse(answer);
+            }
+        });
     }
 
     @Override
     public void append(long epoch, List<byte[]> batch, Answer answer) {
-        queue.add(
-                () -> {
-                    if (!refusesForSpace(new Append(batch, Map.of(), List.of()), answer)) {
-                        owned(epoch, answer, () -> store(batch));
-                    }
-                });
+        queue.add(() -> {
+            if (!refusesForSpace(new Append(batch, Map.of(), List.of()), answer)) {
+                owned(epoch, answer, () -> store(batch));
+            }
+        });
     }
 
     @Override
     public void append(long epoch, Append append, Answer answer) {
-        queue.add(
-                () -> {
-                    if (refusesForSpace(append, answer)) {
-                        return;
-                    }
-                    if (failure != null || !(append.follows() || append.essential())) {
-                        refusedAppend = failure;
-                    }
-                    if (append.follows() && refusedAppend != null) {
-                        answer.refused(new Refusal.Failed(refusedAppend));
-                        return;
-                    }
-                    owned(
-                            epoch,
-                            answer,
-                            () -> {
-                                cursors.putAll(append.cursors());
-                                append.rows().forEach(this::change);
-                                return store(append.records());
-                            });
-                });
+        queue.add(() -> {
+            if (refusesForSpace(append, answer)) {
+                return;
+            }
+            if (failure != null || !(append.follows() || append.essential())) {
+                refusedAppend = failure;
+            }
+            if (append.follows() && refusedAppend != null) {
+                answer.refused(new Refusal.Failed(refusedAppend));
+                return;
+            }
+            owned(
+                    epoch,
+                    answer,
+                    () -> {
+                        cursors.putAll(append.cursors());
+                        append.rows().forEach(this::change);
+                        return store(append.records());
+                    });
+        });
     }
 
     @Override
@@ -136,11 +133,10 @@ public final class MemoryLog implements Log {
         readRows(
                 () ->
                         cursors.entrySet().stream()
-                                .map(
-                                        each ->
-                                                new Row(
-                                                        each.getKey().getBytes(UTF_8),
-                                                        encode(each.getValue())))
+                                .map(each ->
+                                        new Row(
+                                                each.getKey().getBytes(UTF_8),
+                                                encode(each.getValue())))
                                 .filter(row -> Arrays.compareUnsigned(row.key(), from) >= 0)
                                 .sorted(Comparator.comparing(Row::key, Arrays::compareUnsigned))
                                 .limit(2)
@@ -156,44 +152,42 @@ public final class MemoryLog implements Log {
 
     @Override
     public void writeState(long epoch, List<Row> state, Answer answer) {
-        queue.add(
-                () ->
-                        owned(
-                                epoch,
-                                answer,
-                                () -> {
-                                    for (Row row : state) {
-                                        Decoder in = new Decoder(row.value());
-                                        cursors.put(
-                                                new String(row.key(), UTF_8),
-                                                new Cursor(
-                                                        in.number(),
-                                                        in.list(in::number).stream()
-                                                                .mapToLong(word -> word)
-                                                                .toArray(),
-                                                        in.bytes()));
-                                    }
-                                    return end;
-                                }));
+        queue.add(() ->
+                owned(
+                        epoch,
+                        answer,
+                        () -> {
+                            for (Row row : state) {
+                                Decoder in = new Decoder(row.value());
+                                cursors.put(
+                                        new String(row.key(), UTF_8),
+                                        new Cursor(
+                                                in.number(),
+                                                in.list(in::number).stream()
+                                                        .mapToLong(word -> word)
+                                                        .toArray(),
+                                                in.bytes()));
+                            }
+                            return end;
+                        }));
     }
 
     @Override
     public void clear(long epoch, boolean withRecords, Row kept, Answer answer) {
-        queue.add(
-                () ->
-                        owned(
-                                epoch,
-                                answer,
-                                () -> {
-                                    cursors.clear();
-                                    rows.clear();
-                                    change(kept);
-                                    if (withRecords) {
-                                        records.clear();
-                                        end = 0;
-                                    }
-                                    return end;
-                                }));
+        queue.add(() ->
+                owned(
+                        epoch,
+                        answer,
+                        () -> {
+                            cursors.clear();
+                            rows.clear();
+                            change(kept);
+                            if (withRecords) {
+                                records.clear();
+                                end = 0;
+                            }
+                            return end;
+                        }));
     }
 
     /** Changes the committed rows, past the owner. */
@@ -243,31 +237,29 @@ public final class MemoryLog implements Log {
     }
 
     private void readRows(Supplier<List<Row>> read, RowReading reading) {
-        queue.add(
-                () -> {
-                    Failure broken = failure;
-                    if (broken == null) {
-                        reading.read(read.get());
-                    } else {
-                        reading.failed(broken);
-                    }
-                });
+        queue.add(() -> {
+            Failure broken = failure;
+            if (broken == null) {
+                reading.read(read.get());
+            } else {
+                reading.failed(broken);
+            }
+        });
     }
 
     @Override
     public void startAt(long epoch, long offset, Answer answer) {
-        queue.add(
-                () ->
-                        owned(
-                                epoch,
-                                answer,
-                                () -> {
-                                    if (end < offset) {
-                                        records.clear();
-                                        end = offset;
-                                    }
-                                    return end;
-                                }));
+        queue.add(() ->
+                owned(
+                        epoch,
+                        answer,
+                        () -> {
+                            if (end < offset) {
+                                records.clear();
+                                end = offset;
+                            }
+                            return end;
+                        }));
     }
 
     private long store(List<byte[]> batch) {
@@ -285,34 +277,33 @@ public final class MemoryLog implements Log {
 
     @Override
     public void read(long from, int max, int maxBytes, Reading reading) {
-        queue.add(
-                () -> {
-                    boolean cold = from < offloadedBefore;
-                    if (cold && coldTier == ColdTier.HANGS) {
-                        hanging.add(() -> read(from, max, maxBytes, reading));
-                        return;
-                    }
-                    Failure broken =
-                            cold && coldTier == ColdTier.FAILS
-                                    ? new Failure(Failure.Cause.UNKNOWN, "no cold tier")
-                                    : failure;
-                    if (broken != null) {
-                        reading.failed(broken);
-                        return;
-                    }
-                    // Not a stream, which would first count the whole tail.
-                    List<Entry> found = new ArrayList<>();
-                    long bytes = 0;
-                    for (var each : records.tailMap(from, true).entrySet()) {
-                        if (found.size() == max || bytes >= maxBytes) {
-                            break;
-                        }
-                        bytes += each.getValue().length;
-                        found.add(new Entry(each.getKey(), each.getValue().clone()));
-                    }
-                    recordsRead += found.size();
-                    reading.read(found, end);
-                });
+        queue.add(() -> {
+            boolean cold = from < offloadedBefore;
+            if (cold && coldTier == ColdTier.HANGS) {
+                hanging.add(() -> read(from, max, maxBytes, reading));
+                return;
+            }
+            Failure broken =
+                    cold && coldTier == ColdTier.FAILS
+                            ? new Failure(Failure.Cause.UNKNOWN, "no cold tier")
+                            : failure;
+            if (broken != null) {
+                reading.failed(broken);
+                return;
+            }
+            // Not a stream, which would first count the whole tail.
+            List<Entry> found = new ArrayList<>();
+            long bytes = 0;
+            for (var each : records.tailMap(from, true).entrySet()) {
+                if (found.size() == max || bytes >= maxBytes) {
+                    break;
+                }
+                bytes += each.getValue().length;
+                found.add(new Entry(each.getKey(), each.getValue().clone()));
+            }
+            recordsRead += found.size();
+            reading.read(found, end);
+        });
     }
 
     /** How many records its reads have returned. */
@@ -322,69 +313,64 @@ public final class MemoryLog implements Log {
 
     @Override
     public void trim(long epoch, long to, Answer answer) {
-        queue.add(
-                () ->
-                        owned(
-                                epoch,
-                                answer,
-                                () -> {
-                                    records.headMap(to).clear();
-                                    return records.isEmpty() ? end : records.firstKey();
-                                }));
+        queue.add(() ->
+                owned(
+                        epoch,
+                        answer,
+                        () -> {
+                            records.headMap(to).clear();
+                            return records.isEmpty() ? end : records.firstKey();
+                        }));
     }
 
     @Override
     public void saveCursor(long epoch, String name, Cursor cursor, Answer answer) {
-        queue.add(
-                () ->
-                        owned(
-                                epoch,
-                                answer,
-                                () -> {
-                                    cursors.put(name, cursor);
-                                    return cursor.position();
-                                }));
+        queue.add(() ->
+                owned(
+                        epoch,
+                        answer,
+                        () -> {
+                            cursors.put(name, cursor);
+                            return cursor.position();
+                        }));
     }
 
     @Override
     public void cursor(String name, CursorReading reading) {
-        queue.add(
-                () -> {
-                    Failure broken = failure;
-                    if (broken == null) {
-                        reading.read(cursors.get(name));
-                    } else {
-                        reading.failed(broken);
-                    }
-                });
+        queue.add(() -> {
+            Failure broken = failure;
+            if (broken == null) {
+                reading.read(cursors.get(name));
+            } else {
+                reading.failed(broken);
+            }
+        });
     }
 
     @Override
     public void deleteCursor(long epoch, String name, Answer answer) {
-        queue.add(
-                () ->
-                        owned(
-                                epoch,
-                                answer,
-                                () -> {
-                                    cursors.remove(name);
-                                    return 0;
-                                }));
+        queue.add(() ->
+                owned(
+                        epoch,
+                        answer,
+                        () -> {
+                            cursors.remove(name);
+                            return 0;
+                        }));
     }
 
     @Override
     public void delete(long epoch, Answer answer) {
-        queue.add(
-                () ->
-                        owned(
-                                epoch,
-                                answer,
-                                () -> {
-                                    cursors.clear();
-                                    rows.clear();
-                                    records.clear();
-                                    return end;
-                                }));
+        queue.add(() ->
+                owned(
+                        epoch,
+                        answer,
+                        () -> {
+                            cursors.clear();
+                            rows.clear();
+                            records.clear();
+                            return end;
+                        }));
     }
 
     /** What an owner does to the log. */

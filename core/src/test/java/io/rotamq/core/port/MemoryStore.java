@@ -207,30 +207,28 @@ public final class MemoryStore implements Store {
 
     @Override
     public void read(Kind kind, byte[] from, byte @Nullable [] to, int max, Reading reading) {
-        queue.add(
-                () -> {
-                    NavigableMap<byte[], byte[]> map = of(kind).tailMap(from, true);
-                    if (to != null) {
-                        boolean empty = Arrays.compareUnsigned(from, to) >= 0;
-                        map = map.headMap(empty ? from : to, false);
-                    }
-                    answer(range(map, max), map.size() > max, reading);
-                });
+        queue.add(() -> {
+            NavigableMap<byte[], byte[]> map = of(kind).tailMap(from, true);
+            if (to != null) {
+                boolean empty = Arrays.compareUnsigned(from, to) >= 0;
+                map = map.headMap(empty ? from : to, false);
+            }
+            answer(range(map, max), map.size() > max, reading);
+        });
     }
 
     @Override
     public void get(Kind kind, List<byte[]> keys, Reading reading) {
-        queue.add(
-                () -> {
-                    List<Entry> found = new ArrayList<>();
-                    for (byte[] key : keys) {
-                        byte[] value = of(kind).get(key);
-                        if (value != null) {
-                            found.add(new Entry(key.clone(), value.clone()));
-                        }
-                    }
-                    answer(found, false, reading);
-                });
+        queue.add(() -> {
+            List<Entry> found = new ArrayList<>();
+            for (byte[] key : keys) {
+                byte[] value = of(kind).get(key);
+                if (value != null) {
+                    found.add(new Entry(key.clone(), value.clone()));
+                }
+            }
+            answer(found, false, reading);
+        });
     }
 
     private void answer(List<Entry> found, boolean more, Reading reading) {

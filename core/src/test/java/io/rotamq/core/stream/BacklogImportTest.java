@@ -94,17 +94,13 @@ class BacklogImportTest {
     private boolean isDone() {
         return nodes().stream()
                 .map(Node::streams)
-                .allMatch(
-                        streams ->
-                                streams.catalog()
-                                        .serving(StreamWorld.group())
-                                        .flatMap(stream -> stream.group(StreamWorld.group()))
-                                        .filter(
-                                                each ->
-                                                        each.backlog()
-                                                                == GroupDefinition.Backlog.IMPORTED)
-                                        .filter(each -> streams.imports().progress(each).isDone())
-                                        .isPresent());
+                .allMatch(streams ->
+                        streams.catalog()
+                                .serving(StreamWorld.group())
+                                .flatMap(stream -> stream.group(StreamWorld.group()))
+                                .filter(each -> each.backlog() == GroupDefinition.Backlog.IMPORTED)
+                                .filter(each -> streams.imports().progress(each).isDone())
+                                .isPresent());
     }
 
     private void awaitDone() {
@@ -170,11 +166,10 @@ class BacklogImportTest {
         start(new StreamWorld(), StrategyName.KEY_SHARED);
         world.declare(StreamWorld.stream(2, Retention.FOREVER));
         world.publish(10, KEYS);
-        world.store.beforeNextWrite(
-                () -> {
-                    world.publishWithoutWaiting(KEYS);
-                    world.settle();
-                });
+        world.store.beforeNextWrite(() -> {
+            world.publishWithoutWaiting(KEYS);
+            world.settle();
+        });
 
         requestConversion();
         awaitDone();
@@ -307,14 +302,12 @@ class BacklogImportTest {
         Map<String, List<Integer>> byKey = new HashMap<>();
         worker.seen.stream()
                 .filter(seen -> only.isEmpty() || only.contains(seen.payload()))
-                .forEach(
-                        seen ->
-                                byKey.computeIfAbsent(seen.key(), _ -> new ArrayList<>())
-                                        .add(seen.sequence()));
+                .forEach(seen ->
+                        byKey.computeIfAbsent(seen.key(), _ -> new ArrayList<>())
+                                .add(seen.sequence()));
         assertThat(byKey)
                 .isNotEmpty()
-                .allSatisfy(
-                        (_, numbers) ->
-                                assertThat(numbers.stream().distinct().toList()).isSorted());
+                .allSatisfy((_, numbers) ->
+                        assertThat(numbers.stream().distinct().toList()).isSorted());
     }
 }

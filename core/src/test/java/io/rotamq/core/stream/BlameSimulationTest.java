@@ -74,11 +74,8 @@ class BlameSimulationTest {
                 GroupOptions plain =
                         options.with(GroupOption.STRATEGY, StrategyName.valueOf(type))
                                 .with(GroupOption.KEY, RoutingKey.BY_TOPIC);
-                nodes().forEach(
-                                node ->
-                                        node.regroup(
-                                                (_, _) ->
-                                                        GroupSettings.of("test", plain, Set.of())));
+                nodes().forEach(node ->
+                        node.regroup((_, _) -> GroupSettings.of("test", plain, Set.of())));
             }
             workers = new StreamClient[1 + random.nextInt(3)];
             for (int i = 0; i < workers.length; i++) {

@@ -38,12 +38,11 @@ final class ChangingGroup {
         NewDefinition wanted =
                 new NewDefinition(
                         StreamWorld.filter(filter), key, partitions, GroupType.KEY_SHARED);
-        world.<Catalog>call(
-                then ->
-                        world.node
-                                .streams()
-                                .changes()
-                                .begin(group(world.node).group(), wanted, false, then));
+        world.<Catalog>call(then ->
+                world.node
+                        .streams()
+                        .changes()
+                        .begin(group(world.node).group(), wanted, false, then));
         world.pass(1_000);
     }
 

@@ -141,7 +141,8 @@ class ClusterLeaseTest extends LeaseContract<StreamCluster> {
         lead("n3");
         world.at("n3");
         LeaseClient worker = busyWorker();
-        int partition = Integer.parseInt(LeaseClient.name(worker.seen.getFirst()).split("[/.]", -1)[2]);
+        int partition =
+                Integer.parseInt(LeaseClient.name(worker.seen.getFirst()).split("[/.]", -1)[2]);
         var places = world.node.streams().slotStatus(StreamWorld.STREAM).places();
         world.slots.transfer(places.get(partition).slot(), "n1");
         pass(2_000);

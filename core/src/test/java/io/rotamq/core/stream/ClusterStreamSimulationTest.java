@@ -138,10 +138,9 @@ class ClusterStreamSimulationTest {
         private boolean drain() {
             for (int round = 0; round < 10; round++) {
                 open(workers)
-                        .forEach(
-                                each ->
-                                        List.copyOf(each.unanswered)
-                                                .forEach(seen -> answer(each, seen, true)));
+                        .forEach(each ->
+                                List.copyOf(each.unanswered)
+                                        .forEach(seen -> answer(each, seen, true)));
                 world.settle();
             }
             GroupStatus status = world.status();
@@ -169,12 +168,8 @@ class ClusterStreamSimulationTest {
                 open(workers).stream()
                         .filter(each -> !each.unanswered.isEmpty() && random.nextInt(3) == 0)
                         .findFirst()
-                        .ifPresent(
-                                each ->
-                                        answer(
-                                                each,
-                                                pick(each.unanswered),
-                                                random.nextInt(12) > 0));
+                        .ifPresent(each ->
+                                answer(each, pick(each.unanswered), random.nextInt(12) > 0));
             } else if (lot < 990) {
                 world.tick(random.nextInt(100));
             } else if (lot < 993) {

@@ -112,11 +112,8 @@ class ClusterStreamsTest {
                         .findFirst()
                         .orElseThrow()
                         .key();
-        worker.work(
-                seen ->
-                        seen.key().equals(first.key()) && seen.attempt() == 1
-                                ? Answer.NONE
-                                : Answer.ACK);
+        worker.work(seen ->
+                seen.key().equals(first.key()) && seen.attempt() == 1 ? Answer.NONE : Answer.ACK);
         world.publish(1, first.key());
         world.publish(1, other);
         world.pass(6_000);

@@ -37,11 +37,10 @@ class DeadLetterQueueTest {
         world.pass(1_000);
         worker.work(_ -> Answer.REJECT);
         world.publish(jobs, "k");
-        world.await(
-                () -> {
-                    world.pass(1_500);
-                    return count() == jobs;
-                });
+        world.await(() -> {
+            world.pass(1_500);
+            return count() == jobs;
+        });
         worker.work().seen.clear();
         return worker;
     }
@@ -66,20 +65,15 @@ class DeadLetterQueueTest {
     }
 
     private DeadLetterReply ask(Action action, Long... offsets) {
-        return world.call(
-                then ->
-                        world.node
-                                .streams()
-                                .deadLetters(
-                                        LETTERS,
-                                        0,
-                                        new DeadLetterRequest(
-                                                action,
-                                                StreamWorld.GROUP,
-                                                List.of(offsets),
-                                                0,
-                                                10_000),
-                                        then));
+        return world.call(then ->
+                world.node
+                        .streams()
+                        .deadLetters(
+                                LETTERS,
+                                0,
+                                new DeadLetterRequest(
+                                        action, StreamWorld.GROUP, List.of(offsets), 0, 10_000),
+                                then));
     }
 
     private OwnedPartitions letters() {
@@ -188,13 +182,8 @@ class DeadLetterQueueTest {
         giveUp(false, 3);
         world.declare(GroupType.SHARED, 1);
         String cursor = Redrive.cursorName(world.status().definition());
-        world.<Long>call(
-                then ->
-                        letters()
-                                .partitions()
-                                .getFirst()
-                                .log()
-                                .saveCursor(cursor, 2, new byte[0], then));
+        world.<Long>call(then ->
+                letters().partitions().getFirst().log().saveCursor(cursor, 2, new byte[0], then));
 
         world.crash();
 

@@ -46,12 +46,10 @@ class DeadLetterStoreTest {
     }
 
     private DeadLetterReply letters() {
-        return world.call(
-                then ->
-                        world.node
-                                .streams()
-                                .deadLetters(
-                                        DefaultDeadLetters.NAME, 0, DeadLetterRequest.COUNT, then));
+        return world.call(then ->
+                world.node
+                        .streams()
+                        .deadLetters(DefaultDeadLetters.NAME, 0, DeadLetterRequest.COUNT, then));
     }
 
     private void passDays(int days) {
@@ -73,22 +71,21 @@ class DeadLetterStoreTest {
     @Test
     void warnsForDaysBeforeAnAgeThatAnOperatorHasSetRemovesALetter() {
         giveUp(worker(1 << 20));
-        world.change(
-                catalog -> {
-                    StreamDefinition store = catalog.get(DefaultDeadLetters.NAME);
-                    return catalog.with(
-                            new StreamDefinition(
-                                    store.id(),
-                                    store.name(),
-                                    store.topics(),
-                                    1,
-                                    store.key(),
-                                    new Retention(14 * DAY, 0, 0, false),
-                                    false,
-                                    List.of(),
-                                    GateOptions.NONE,
-                                    SlotMap.NONE));
-                });
+        world.change(catalog -> {
+            StreamDefinition store = catalog.get(DefaultDeadLetters.NAME);
+            return catalog.with(
+                    new StreamDefinition(
+                            store.id(),
+                            store.name(),
+                            store.topics(),
+                            1,
+                            store.key(),
+                            new Retention(14 * DAY, 0, 0, false),
+                            false,
+                            List.of(),
+                            GateOptions.NONE,
+                            SlotMap.NONE));
+        });
         world.crash();
 
         passDays(10);
@@ -114,12 +111,11 @@ class DeadLetterStoreTest {
             world.store.run();
             world.run(0);
             world.run(1);
-            world.logs.forEach(
-                    (name, log) -> {
-                        if (!name.startsWith(DefaultDeadLetters.NAME)) {
-                            log.run();
-                        }
-                    });
+            world.logs.forEach((name, log) -> {
+                if (!name.startsWith(DefaultDeadLetters.NAME)) {
+                    log.run();
+                }
+            });
             world.tick(100);
         }
         world.crash();

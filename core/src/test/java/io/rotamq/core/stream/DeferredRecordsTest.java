@@ -77,11 +77,10 @@ class DeferredRecordsTest {
         world.publish(
                 1,
                 IntStream.range(0, total)
-                        .mapToObj(
-                                _ ->
-                                        random.nextInt(10) < hotShare
-                                                ? "hot" + random.nextInt(3)
-                                                : "k" + random.nextInt(keys))
+                        .mapToObj(_ ->
+                                random.nextInt(10) < hotShare
+                                        ? "hot" + random.nextInt(3)
+                                        : "k" + random.nextInt(keys))
                         .toArray(String[]::new));
         StreamClient[] workers = new StreamClient[3];
         int[] budgets = new int[workers.length];
@@ -92,11 +91,8 @@ class DeferredRecordsTest {
             int i = random.nextInt(workers.length);
             if (workers[i] == null || workers[i].isClosed()) {
                 workers[i] = world.worker("w" + i, 1 + random.nextInt(32));
-                workers[i].work(
-                        seen ->
-                                budgets[i] > 0 && budgets[i]-- > 0
-                                        ? finish(seen, name)
-                                        : Answer.NONE);
+                workers[i].work(seen ->
+                        budgets[i] > 0 && budgets[i]-- > 0 ? finish(seen, name) : Answer.NONE);
             } else if (random.nextInt(6) == 0) {
                 workers[i].unsubscribe();
                 workers[i].kill();

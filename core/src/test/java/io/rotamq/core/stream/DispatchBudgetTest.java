@@ -93,10 +93,8 @@ class DispatchBudgetTest {
                         1,
                         Retention.FOREVER,
                         IntStream.range(0, GROUPS)
-                                .mapToObj(
-                                        i ->
-                                                StreamWorld.group(
-                                                        "g" + i, GroupType.KEY_SHARED, options))
+                                .mapToObj(i ->
+                                        StreamWorld.group("g" + i, GroupType.KEY_SHARED, options))
                                 .toArray(GroupDefinition[]::new)));
     }
 

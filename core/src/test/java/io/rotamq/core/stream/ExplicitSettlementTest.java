@@ -145,12 +145,11 @@ class ExplicitSettlementTest {
         settle(again, job, "done");
 
         assertThat(List.of(a, b, again))
-                .allSatisfy(
-                        each ->
-                                assertThat(each.refusals)
-                                        .singleElement()
-                                        .asString()
-                                        .contains("no such job"));
+                .allSatisfy(each ->
+                        assertThat(each.refusals)
+                                .singleElement()
+                                .asString()
+                                .contains("no such job"));
         assertThat(again.payloads()).containsExactly("k:0");
         assertThat(world.status().lag()).isEqualTo(2);
     }

@@ -362,29 +362,24 @@ class FailingJobsSimulationTest {
         private static boolean hasParkedJobs(StreamStatus status) {
             return status.groups().stream()
                     .flatMap(each -> each.partitions().stream())
-                    .anyMatch(
-                            progress ->
-                                    status.partitions().stream()
-                                            .filter(
-                                                    each ->
-                                                            each.partition()
-                                                                    == progress.partition())
-                                            .anyMatch(each -> progress.position() < each.start()));
+                    .anyMatch(progress ->
+                            status.partitions().stream()
+                                    .filter(each -> each.partition() == progress.partition())
+                                    .anyMatch(each -> progress.position() < each.start()));
         }
 
         private void plantInRows() {
             if (planted == Planted.PARKED_JOBS_LOST) {
                 world.logs
                         .values()
-                        .forEach(
-                                log ->
-                                        change(
-                                                log,
-                                                List.of(
-                                                        new Log.RowChange.DeleteRange(
-                                                                RowTable.PARKED_OFFSET.all()),
-                                                        new Log.RowChange.DeleteRange(
-                                                                RowTable.PARKED_RECORD.all()))));
+                        .forEach(log ->
+                                change(
+                                        log,
+                                        List.of(
+                                                new Log.RowChange.DeleteRange(
+                                                        RowTable.PARKED_OFFSET.all()),
+                                                new Log.RowChange.DeleteRange(
+                                                        RowTable.PARKED_RECORD.all()))));
             }
             oldRows.forEach((name, rows) -> change(world.logs.get(name), rows));
         }

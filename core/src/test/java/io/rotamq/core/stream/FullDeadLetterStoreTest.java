@@ -80,11 +80,8 @@ class FullDeadLetterStoreTest {
                 .containsExactly("undecided:0");
         assertThat(letters()).isOne();
         assertThat(
-                        world.<StreamStatus>call(
-                                        then ->
-                                                world.node
-                                                        .streams()
-                                                        .status(DefaultDeadLetters.NAME, then))
+                        world.<StreamStatus>call(then ->
+                                        world.node.streams().status(DefaultDeadLetters.NAME, then))
                                 .messages())
                 .isOne();
     }
@@ -107,10 +104,7 @@ class FullDeadLetterStoreTest {
     }
 
     private DeadLetterReply ask(DeadLetterRequest request) {
-        return world.call(
-                then ->
-                        world.node
-                                .streams()
-                                .deadLetters(DefaultDeadLetters.NAME, 0, request, then));
+        return world.call(then ->
+                world.node.streams().deadLetters(DefaultDeadLetters.NAME, 0, request, then));
     }
 }

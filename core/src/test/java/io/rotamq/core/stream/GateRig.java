@@ -76,11 +76,8 @@ record GateRig(StreamWorld world) {
     }
 
     void update(@Nullable Deduplicate ids, @Nullable Sequence numbers) {
-        world.change(
-                catalog ->
-                        catalog.with(
-                                catalog.get(StreamWorld.STREAM)
-                                        .with(new GateOptions(ids, numbers))));
+        world.change(catalog ->
+                catalog.with(catalog.get(StreamWorld.STREAM).with(new GateOptions(ids, numbers))));
     }
 
     /** Of all partitions, one after the other. */
@@ -92,11 +89,8 @@ record GateRig(StreamWorld world) {
                 all.addAll(page);
                 Position next = new Position.Offset(page.getLast().offset() + 1);
                 page =
-                        world.call(
-                                then ->
-                                        world.node
-                                                .streams()
-                                                .read(stream, partition, next, 1_000, then));
+                        world.call(then ->
+                                world.node.streams().read(stream, partition, next, 1_000, then));
             }
         }
         return all;

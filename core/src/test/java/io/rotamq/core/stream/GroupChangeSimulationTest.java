@@ -366,10 +366,8 @@ class GroupChangeSimulationTest {
                         .isLessThan(2_000);
                 join();
                 open(workers)
-                        .forEach(
-                                each ->
-                                        List.copyOf(each.unanswered)
-                                                .forEach(job -> answer(each, job)));
+                        .forEach(each ->
+                                List.copyOf(each.unanswered).forEach(job -> answer(each, job)));
                 world.pass(50);
                 quiet = isDone() ? quiet + 1 : 0;
             }
@@ -385,10 +383,8 @@ class GroupChangeSimulationTest {
                     world.call(then -> world.node.streams().status(stream.name(), then));
             return status.groups().stream()
                     .filter(each -> each.definition().share().equals("billing"))
-                    .allMatch(
-                            each ->
-                                    each.lag() == 0
-                                            && each.partitions().size() == stream.partitions());
+                    .allMatch(each ->
+                            each.lag() == 0 && each.partitions().size() == stream.partitions());
         }
 
         private void verify() {

@@ -208,16 +208,15 @@ class GroupChangeTest {
         NewDefinition wanted =
                 new NewDefinition(
                         StreamWorld.filter("orders/b"), RoutingKey.BY_TOPIC, 1, GroupType.SHARED);
-        world.<Catalog>call(
-                then ->
-                        world.node
-                                .streams()
-                                .changes()
-                                .begin(
-                                        new SubscriptionFilter("audit", wanted.filter()),
-                                        wanted,
-                                        false,
-                                        then));
+        world.<Catalog>call(then ->
+                world.node
+                        .streams()
+                        .changes()
+                        .begin(
+                                new SubscriptionFilter("audit", wanted.filter()),
+                                wanted,
+                                false,
+                                then));
         world.publish(1, "b");
         world.pass(1_000);
 
@@ -239,15 +238,14 @@ class GroupChangeTest {
         StreamClient worker = subscriber("new", NARROW).work();
 
         assertThat(letters(DeadLetterRequest.COUNT).counts()).isEqualTo(Map.of(NARROW, 2L));
-        assertThatThrownBy(
-                        () ->
-                                letters(
-                                        new DeadLetterRequest(
-                                                DeadLetterRequest.Action.REDRIVE,
-                                                NARROW,
-                                                List.of(),
-                                                0,
-                                                10)))
+        assertThatThrownBy(() ->
+                        letters(
+                                new DeadLetterRequest(
+                                        DeadLetterRequest.Action.REDRIVE,
+                                        NARROW,
+                                        List.of(),
+                                        0,
+                                        10)))
                 .hasMessageContaining(
                         "orders/b, which the group's filter orders/a no longer matches");
         world.pass(500);
@@ -276,20 +274,19 @@ class GroupChangeTest {
     private DeadLetterReply letters(DeadLetterRequest request) {
         List<StreamException> refused = new ArrayList<>();
         Optional<DeadLetterReply> reply =
-                world.call(
-                        then ->
-                                world.node
-                                        .streams()
-                                        .deadLetters(
-                                                "orders-dead",
-                                                0,
-                                                request,
-                                                Callback.of(
-                                                        done -> then.done(Optional.of(done)),
-                                                        problem -> {
-                                                            refused.add(problem);
-                                                            then.done(Optional.empty());
-                                                        })));
+                world.call(then ->
+                        world.node
+                                .streams()
+                                .deadLetters(
+                                        "orders-dead",
+                                        0,
+                                        request,
+                                        Callback.of(
+                                                done -> then.done(Optional.of(done)),
+                                                problem -> {
+                                                    refused.add(problem);
+                                                    then.done(Optional.empty());
+                                                })));
         return reply.orElseThrow(() -> new IllegalStateException(refused.getFirst()));
     }
 
@@ -307,26 +304,22 @@ class GroupChangeTest {
                 .hasMessageContaining("is leaving stream orders");
 
         SeekRequest replay = SeekRequest.replay(Position.EARLIEST);
-        assertThatThrownBy(
-                        () ->
-                                world.node
-                                        .streams()
-                                        .move(
-                                                "orders",
-                                                group().group(),
-                                                null,
-                                                replay,
-                                                Callback.of(_ -> {}, _ -> {})))
+        assertThatThrownBy(() ->
+                        world.node
+                                .streams()
+                                .move(
+                                        "orders",
+                                        group().group(),
+                                        null,
+                                        replay,
+                                        Callback.of(_ -> {}, _ -> {})))
                 .hasMessageContaining("is changing");
 
         GroupOptions next = StreamWorld.policy(0, 7);
-        world.change(
-                all ->
-                        all.with(
-                                all.get("orders")
-                                        .with(
-                                                StreamWorld.group(
-                                                        "billing", GroupType.KEY_SHARED, next))));
+        world.change(all ->
+                all.with(
+                        all.get("orders")
+                                .with(StreamWorld.group("billing", GroupType.KEY_SHARED, next))));
         world.worker("w");
         world.pass(1_000);
         assertThat(group().group()).hasToString(NARROW);
@@ -386,18 +379,13 @@ class GroupChangeTest {
                         1,
                         GroupType.KEY_SHARED);
         cluster.at("n1")
-                .call(
-                        then -> {
-                            world.node
-                                    .streams()
-                                    .changes()
-                                    .begin(
-                                            group().group(),
-                                            wanted,
-                                            false,
-                                            Callback.of(_ -> {}, _ -> {}));
-                            then.done(true);
-                        });
+                .call(then -> {
+                    world.node
+                            .streams()
+                            .changes()
+                            .begin(group().group(), wanted, false, Callback.of(_ -> {}, _ -> {}));
+                    then.done(true);
+                });
         world.pass(1_000);
         assertThat(world.node.streams().changes().awaited(group())).containsExactly("n3");
         assertThat(device.refused).containsExactly("a:0");

@@ -90,11 +90,10 @@ class GroupReplayTest {
                         .with(GroupOption.MAX_RETRY_DELAY, 20_000L));
         StreamClient worker =
                 world.worker("a", 32)
-                        .work(
-                                job ->
-                                        job.key().startsWith("bad") && job.attempt() == 1
-                                                ? Answer.REJECT
-                                                : Answer.ACK);
+                        .work(job ->
+                                job.key().startsWith("bad") && job.attempt() == 1
+                                        ? Answer.REJECT
+                                        : Answer.ACK);
         publish(1, "bad-before");
         Position since = now();
         publish(1, "bad-after");

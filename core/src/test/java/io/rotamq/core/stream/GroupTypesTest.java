@@ -151,11 +151,8 @@ class GroupTypesTest {
         world.worker("hung", 1);
         world.publish(1, "k");
         StreamClient healthy = world.worker("a", 32);
-        healthy.work(
-                seen ->
-                        seen.key().equals("poison")
-                                ? StreamClient.Answer.NONE
-                                : StreamClient.Answer.ACK);
+        healthy.work(seen ->
+                seen.key().equals("poison") ? StreamClient.Answer.NONE : StreamClient.Answer.ACK);
         world.pass(6_000);
         world.publish(1, "poison");
         world.pass(6_000);

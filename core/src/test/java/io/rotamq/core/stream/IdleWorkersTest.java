@@ -187,11 +187,10 @@ class IdleWorkersTest {
     }
 
     private void pause(boolean paused) {
-        world.change(
-                catalog -> {
-                    var stream = catalog.get(StreamWorld.STREAM);
-                    return catalog.with(stream.with(stream.groups().getFirst().withPaused(paused)));
-                });
+        world.change(catalog -> {
+            var stream = catalog.get(StreamWorld.STREAM);
+            return catalog.with(stream.with(stream.groups().getFirst().withPaused(paused)));
+        });
     }
 
     private int idleSeconds() {

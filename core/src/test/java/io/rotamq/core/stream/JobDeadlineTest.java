@@ -69,11 +69,10 @@ class JobDeadlineTest {
         for (int second = 0; second < 12; second++) {
             if (a == null || a.isClosed()) {
                 a = world.worker("a", 32);
-                a.work(
-                        seen ->
-                                seen.key().equals("good") && done.add(seen.payload())
-                                        ? Answer.ACK
-                                        : Answer.NONE);
+                a.work(seen ->
+                        seen.key().equals("good") && done.add(seen.payload())
+                                ? Answer.ACK
+                                : Answer.NONE);
             }
             world.pass(1_000);
         }

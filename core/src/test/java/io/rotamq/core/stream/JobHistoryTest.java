@@ -360,10 +360,8 @@ class JobHistoryTest {
                 .containsExactly(2L, 1L);
 
         if (deleted) {
-            world.change(
-                    catalog ->
-                            catalog.with(
-                                    catalog.get(StreamWorld.STREAM).without(StreamWorld.group())));
+            world.change(catalog ->
+                    catalog.with(catalog.get(StreamWorld.STREAM).without(StreamWorld.group())));
         } else {
             world.seek(Position.LATEST);
         }
@@ -437,20 +435,19 @@ class JobHistoryTest {
     }
 
     private void redrive() {
-        world.<DeadLetterReply>call(
-                then ->
-                        world.node
-                                .streams()
-                                .deadLetters(
-                                        "orders-dead",
+        world.<DeadLetterReply>call(then ->
+                world.node
+                        .streams()
+                        .deadLetters(
+                                "orders-dead",
+                                0,
+                                new DeadLetterRequest(
+                                        DeadLetterRequest.Action.REDRIVE,
+                                        StreamWorld.GROUP,
+                                        List.of(),
                                         0,
-                                        new DeadLetterRequest(
-                                                DeadLetterRequest.Action.REDRIVE,
-                                                StreamWorld.GROUP,
-                                                List.of(),
-                                                0,
-                                                10),
-                                        then));
+                                        10),
+                                then));
     }
 
     private long rows(RowTable table) {

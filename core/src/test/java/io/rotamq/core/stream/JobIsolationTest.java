@@ -156,14 +156,13 @@ class JobIsolationTest {
 
     private void worker() {
         world.worker("worker", 32)
-                .work(
-                        job -> {
-                            if (!fixed && job.key().startsWith("bad")) {
-                                return Answer.REJECT;
-                            }
-                            done.add(job.payload());
-                            return Answer.ACK;
-                        });
+                .work(job -> {
+                    if (!fixed && job.key().startsWith("bad")) {
+                        return Answer.REJECT;
+                    }
+                    done.add(job.payload());
+                    return Answer.ACK;
+                });
     }
 
     private void fillDisk() {

@@ -89,10 +89,9 @@ class JobOperationsTest {
             assertThat(failing.lastError()).isEqualTo("rejected");
             assertThat(list(world, FAILING, 1))
                     .hasSize(2)
-                    .allSatisfy(
-                            job ->
-                                    assertThat(job.history().attempts().getFirst().worker())
-                                            .isEqualTo("a"));
+                    .allSatisfy(job ->
+                            assertThat(job.history().attempts().getFirst().worker())
+                                    .isEqualTo("a"));
         }
         worker.work();
         assertThat(decide(world.at("n1"), Action.RETRY, 0, 2)).containsExactly(0L);

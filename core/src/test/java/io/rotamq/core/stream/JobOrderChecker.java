@@ -187,22 +187,19 @@ final class JobOrderChecker {
         return offsets.stream()
                 .filter(offset -> offset > before.job.offset() && offset < next.job.offset())
                 .map(offset -> new Place(next.job.partition(), offset))
-                .allMatch(
-                        place ->
-                                skipped.contains(place)
-                                        && givenUpAt.getOrDefault(place, List.of()).stream()
-                                                .anyMatch(time -> time <= next.time));
+                .allMatch(place ->
+                        skipped.contains(place)
+                                && givenUpAt.getOrDefault(place, List.of()).stream()
+                                        .anyMatch(time -> time <= next.time));
     }
 
     /** Jobs from before a seek may still be on their way, and an election may undo it. */
     private boolean followsSeek(Attempt attempt) {
         return seeks.stream()
                 .filter(seek -> seek.time <= attempt.time)
-                .anyMatch(
-                        seek ->
-                                attempt.time
-                                        <= seek.time
-                                                + (seek.confirmed ? TRANSIT_MILLIS : SEEK_MILLIS));
+                .anyMatch(seek ->
+                        attempt.time
+                                <= seek.time + (seek.confirmed ? TRANSIT_MILLIS : SEEK_MILLIS));
     }
 
     private boolean followsItsPredecessor(Attempt next, List<Integer> offsets) {

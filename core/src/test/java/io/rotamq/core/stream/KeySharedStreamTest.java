@@ -57,12 +57,9 @@ class KeySharedStreamTest {
                                     .values())
                     .containsOnly(List.of(0, 1, 2, 3, 4, 5, 6));
             assertThat(each.seen)
-                    .allMatch(
-                            seen ->
-                                    seen.attempt()
-                                            == (seen.sequence() == 0 && held.contains(seen.key())
-                                                    ? 2
-                                                    : 1));
+                    .allMatch(seen ->
+                            seen.attempt()
+                                    == (seen.sequence() == 0 && held.contains(seen.key()) ? 2 : 1));
         }
     }
 

@@ -129,11 +129,10 @@ class LeaderTransferSimulationTest {
                     world.step(random, "");
                 }
             }
-            world.await(
-                    () -> {
-                        workers.forEach(this::answerOne);
-                        return running.isEmpty() && world.status().lag() == 0;
-                    });
+            world.await(() -> {
+                workers.forEach(this::answerOne);
+                return running.isEmpty() && world.status().lag() == 0;
+            });
         }
 
         private void answerOne(StreamClient worker) {

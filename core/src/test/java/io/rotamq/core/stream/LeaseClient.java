@@ -70,10 +70,9 @@ final class LeaseClient {
         stopping.addAll(values("stop").stream().filter(running::containsKey).toList());
         for (String saved : values("saved")) {
             unsaved.entrySet()
-                    .removeIf(
-                            each ->
-                                    each.getValue().afterHeartbeat() < Long.parseLong(saved)
-                                            && !values("keep").contains(each.getKey()));
+                    .removeIf(each ->
+                            each.getValue().afterHeartbeat() < Long.parseLong(saved)
+                                    && !values("keep").contains(each.getKey()));
         }
     }
 

@@ -41,16 +41,14 @@ abstract class LeaseContract<W extends StreamWorld> {
     }
 
     void setLease(long millis) {
-        world.change(
-                catalog -> {
-                    StreamDefinition stream = catalog.get(StreamWorld.STREAM);
-                    return catalog.with(
-                            stream.with(
-                                    stream.groups()
-                                            .getFirst()
-                                            .withOptions(
-                                                    options(0).with(GroupOption.LEASE, millis))));
-                });
+        world.change(catalog -> {
+            StreamDefinition stream = catalog.get(StreamWorld.STREAM);
+            return catalog.with(
+                    stream.with(
+                            stream.groups()
+                                    .getFirst()
+                                    .withOptions(options(0).with(GroupOption.LEASE, millis))));
+        });
     }
 
     LeaseClient worker(String id, int slots) {
@@ -121,12 +119,11 @@ abstract class LeaseContract<W extends StreamWorld> {
         assertThat(other.seen).isEmpty();
         assertThat(world.status().jobs().away())
                 .singleElement()
-                .satisfies(
-                        away -> {
-                            assertThat(away.clientId()).isEqualTo("a");
-                            assertThat(away.jobs()).isOne();
-                            assertThat(away.millisLeft()).isBetween(1L, 1_000L);
-                        });
+                .satisfies(away -> {
+                    assertThat(away.clientId()).isEqualTo("a");
+                    assertThat(away.jobs()).isOne();
+                    assertThat(away.millisLeft()).isBetween(1L, 1_000L);
+                });
         pass(2_000);
         assertThat(world.status().jobs().away()).isEmpty();
         assertThat(other.seen).map(Seen::attempt).containsExactly(2);

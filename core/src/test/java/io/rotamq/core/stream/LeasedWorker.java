@@ -379,9 +379,8 @@ final class LeasedWorker {
 
     private void heartbeat() {
         StringBuilder text = new StringBuilder("heartbeat " + ++heartbeats);
-        handlers.forEach(
-                (job, handler) ->
-                        text.append(handler.stopping ? "\nstopping " : "\nrunning ").append(job));
+        handlers.forEach((job, handler) ->
+                text.append(handler.stopping ? "\nstopping " : "\nrunning ").append(job));
         sentAt.put(heartbeats, agenda.now());
         silentSince = Math.min(silentSince, agenda.now());
         nextHeartbeat = agenda.now() + interval;

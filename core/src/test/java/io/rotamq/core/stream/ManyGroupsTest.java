@@ -30,12 +30,8 @@ class ManyGroupsTest {
 
     private static long bytesForOneMore(int groups) {
         StreamWorld world = new StreamWorld();
-        world.change(
-                _ ->
-                        new Catalog(
-                                IntStream.range(0, groups)
-                                        .mapToObj(ManyGroupsTest::group)
-                                        .toList()));
+        world.change(_ ->
+                new Catalog(IntStream.range(0, groups).mapToObj(ManyGroupsTest::group).toList()));
         ThreadMXBean thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = thread.getCurrentThreadAllocatedBytes();
         world.declare(group(groups));

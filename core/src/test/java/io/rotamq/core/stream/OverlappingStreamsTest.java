@@ -116,15 +116,10 @@ class OverlappingStreamsTest {
     void aDeadLetterTopicThatComesBackThroughAnyStreamIsRefused() {
         world.declare(stream("letters", "dead/#"));
 
-        assertThatThrownBy(
-                        () ->
-                                world.declare(
-                                        stream("archive", "#")
-                                                .with(
-                                                        group(
-                                                                "archive",
-                                                                "#",
-                                                                StreamWorld.policy(0, 1)))))
+        assertThatThrownBy(() ->
+                        world.declare(
+                                stream("archive", "#")
+                                        .with(group("archive", "#", StreamWorld.policy(0, 1)))))
                 .hasMessageContaining("dead-letter loop archive -> archive")
                 .hasMessageContaining("$dead/archive");
     }

@@ -109,11 +109,10 @@ class PaceTest {
                                 .filter(job -> !job.key().equals("new"))
                                 .collect(groupingBy(Seen::key)))
                 .hasSize(30)
-                .allSatisfy(
-                        (_, jobs) ->
-                                assertThat(jobs)
-                                        .hasSizeBetween(29, 33)
-                                        .allMatch(job -> job.sequence() == jobs.indexOf(job)));
+                .allSatisfy((_, jobs) ->
+                        assertThat(jobs)
+                                .hasSizeBetween(29, 33)
+                                .allMatch(job -> job.sequence() == jobs.indexOf(job)));
     }
 
     @Test
@@ -294,12 +293,11 @@ class PaceTest {
     private long mostInOneSecond() {
         List<Seen> all = seen();
         return all.stream()
-                .mapToLong(
-                        first ->
-                                all.stream()
-                                        .filter(each -> each.time() >= first.time())
-                                        .filter(each -> each.time() < first.time() + 1_000)
-                                        .count())
+                .mapToLong(first ->
+                        all.stream()
+                                .filter(each -> each.time() >= first.time())
+                                .filter(each -> each.time() < first.time() + 1_000)
+                                .count())
                 .max()
                 .orElseThrow();
     }

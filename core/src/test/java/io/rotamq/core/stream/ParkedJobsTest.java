@@ -148,9 +148,8 @@ class ParkedJobsTest {
         park(GroupType.KEY_SHARED);
         assertThat(rows()).isEqualTo(world instanceof StreamCluster ? 0 : 6);
 
-        world.change(
-                catalog ->
-                        catalog.with(catalog.get(StreamWorld.STREAM).without(StreamWorld.group())));
+        world.change(catalog ->
+                catalog.with(catalog.get(StreamWorld.STREAM).without(StreamWorld.group())));
 
         assertThat(rows()).isZero();
     }
@@ -312,14 +311,13 @@ class ParkedJobsTest {
 
     private void worker() {
         world.worker("worker", 32)
-                .work(
-                        job -> {
-                            if (fails.test(job)) {
-                                return Answer.REJECT;
-                            }
-                            done.add(job.payload());
-                            return Answer.ACK;
-                        });
+                .work(job -> {
+                    if (fails.test(job)) {
+                        return Answer.REJECT;
+                    }
+                    done.add(job.payload());
+                    return Answer.ACK;
+                });
     }
 
     private static GroupOptions slowly() {

@@ -152,16 +152,15 @@ class PoolSimulationTest {
 
         private void switchAffinity() {
             anyWorker = !anyWorker;
-            change(
-                    () ->
-                            world.declare(
-                                    GroupType.KEY_SHARED,
-                                    partitions,
-                                    StreamWorld.policy(0, 0)
-                                            .with(GroupOption.UNMATCHED_KEYS, UnmatchedKeys.HOLD)
-                                            .with(
-                                                    GroupOption.AFFINITY,
-                                                    anyWorker ? tested : KeyAffinity.HASH)));
+            change(() ->
+                    world.declare(
+                            GroupType.KEY_SHARED,
+                            partitions,
+                            StreamWorld.policy(0, 0)
+                                    .with(GroupOption.UNMATCHED_KEYS, UnmatchedKeys.HOLD)
+                                    .with(
+                                            GroupOption.AFFINITY,
+                                            anyWorker ? tested : KeyAffinity.HASH)));
         }
 
         private void join(String filter) {
@@ -175,14 +174,13 @@ class PoolSimulationTest {
 
         /** It unsubscribes first, so that none of its jobs becomes a suspect that runs alone. */
         private void leave(Worker worker) {
-            change(
-                    () -> {
-                        worker.client.unsubscribe();
-                        world.pass(200);
-                        workers.remove(worker);
-                        running.values().removeIf(worker::equals);
-                        worker.client.kill();
-                    });
+            change(() -> {
+                worker.client.unsubscribe();
+                world.pass(200);
+                workers.remove(worker);
+                running.values().removeIf(worker::equals);
+                worker.client.kill();
+            });
         }
 
         private void change(Runnable action) {
@@ -234,19 +232,15 @@ class PoolSimulationTest {
         }
 
         private void checkNoneIsIdle() {
-            published.forEach(
-                    (key, jobs) -> {
-                        boolean available =
-                                done.getOrDefault(key, 0) < jobs && !running.containsKey(key);
-                        for (Worker worker : available ? workers : List.<Worker>of()) {
-                            require(
-                                    !worker.isFree()
-                                            || !worker.keys.matches(key)
-                                            || avoids(key, worker),
-                                    "is idle",
-                                    worker.client.id + " beside " + key);
-                        }
-                    });
+            published.forEach((key, jobs) -> {
+                boolean available = done.getOrDefault(key, 0) < jobs && !running.containsKey(key);
+                for (Worker worker : available ? workers : List.<Worker>of()) {
+                    require(
+                            !worker.isFree() || !worker.keys.matches(key) || avoids(key, worker),
+                            "is idle",
+                            worker.client.id + " beside " + key);
+                }
+            });
         }
     }
 }

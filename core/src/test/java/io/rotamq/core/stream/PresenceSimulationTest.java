@@ -370,19 +370,16 @@ class PresenceSimulationTest {
                 + failed.offset()
                 + " of "
                 + records.stream()
-                        .filter(
-                                each ->
-                                        each.key().equals(failed.key())
-                                                && each.offset() < failed.offset() + 30)
-                        .map(
-                                each ->
-                                        "\n"
-                                                + each.offset()
-                                                + " "
-                                                + each.topic()
-                                                + " "
-                                                + StreamWorld.payload(each)
-                                                        .replaceFirst(".*\"ts\"", ""))
+                        .filter(each ->
+                                each.key().equals(failed.key())
+                                        && each.offset() < failed.offset() + 30)
+                        .map(each ->
+                                "\n"
+                                        + each.offset()
+                                        + " "
+                                        + each.topic()
+                                        + " "
+                                        + StreamWorld.payload(each).replaceFirst(".*\"ts\"", ""))
                         .toList();
     }
 }

@@ -37,12 +37,8 @@ class RepeatsAcrossChangesTest {
         NewDefinition wanted =
                 new NewDefinition(
                         StreamWorld.filter("orders/#"), key, partitions, GroupType.KEY_SHARED);
-        world.<Catalog>call(
-                then ->
-                        world.node
-                                .streams()
-                                .changes()
-                                .begin(StreamWorld.group(), wanted, false, then));
+        world.<Catalog>call(then ->
+                world.node.streams().changes().begin(StreamWorld.group(), wanted, false, then));
     }
 
     /** Each job is a one-letter device and then its id. */

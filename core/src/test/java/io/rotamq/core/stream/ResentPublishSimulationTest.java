@@ -153,11 +153,10 @@ class ResentPublishSimulationTest {
     private void move(int index) {
         world.pass(1_000);
         homes.set(index, pick(StreamCluster.NAMES));
-        world.await(
-                () -> {
-                    online(index).step();
-                    return devices.get(index).isConnected();
-                });
+        world.await(() -> {
+            online(index).step();
+            return devices.get(index).isConnected();
+        });
         world.pass(1_000);
     }
 

@@ -273,14 +273,13 @@ class RetryForTest {
                         new Log.Row(delay.key(), Arrays.copyOf(delay.value(), 2 * Long.BYTES)),
                         new Log.RowChange.DeleteRange(RowTable.FAILING_JOB.all()));
         Streams streams = world.node.streams();
-        world.<Long>call(
-                then ->
-                        streams.backend()
-                                .owned(streams.catalog().get(StreamWorld.STREAM))
-                                .partitions()
-                                .getFirst()
-                                .log()
-                                .changeRows(released, then));
+        world.<Long>call(then ->
+                streams.backend()
+                        .owned(streams.catalog().get(StreamWorld.STREAM))
+                        .partitions()
+                        .getFirst()
+                        .log()
+                        .changeRows(released, then));
 
         world.crash();
         StreamClient next = failing("next");

@@ -64,23 +64,16 @@ class SequenceTest {
     /** Key and number, and the gap before it. */
     private List<String> stored() {
         return rig.all(StreamWorld.STREAM).stream()
-                .map(
-                        each ->
-                                (each.key()
-                                                + GateRig.number(each)
-                                                + " "
-                                                + GateRig.property(each, "gap"))
-                                        .strip())
+                .map(each ->
+                        (each.key() + GateRig.number(each) + " " + GateRig.property(each, "gap"))
+                                .strip())
                 .toList();
     }
 
     private List<String> rejected() {
         return rig.all(GateRig.REJECTED).stream()
-                .map(
-                        each ->
-                                GateRig.property(each, "rejected-reason")
-                                        + " "
-                                        + StreamWorld.payload(each))
+                .map(each ->
+                        GateRig.property(each, "rejected-reason") + " " + StreamWorld.payload(each))
                 .toList();
     }
 

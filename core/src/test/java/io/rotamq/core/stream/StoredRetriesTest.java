@@ -62,11 +62,10 @@ class StoredRetriesTest {
         long asked = delayFirstJob("retry");
         if (world instanceof StreamCluster cluster) {
             List.of("n2", "n3", "n1")
-                    .forEach(
-                            node -> {
-                                cluster.electEverywhere(node);
-                                world.pass(1_000);
-                            });
+                    .forEach(node -> {
+                        cluster.electEverywhere(node);
+                        world.pass(1_000);
+                    });
         } else {
             world.crash();
         }
@@ -101,9 +100,8 @@ class StoredRetriesTest {
         delayFirstJob("return 4h");
         assertThat(rows()).isEqualTo(world instanceof StreamCluster ? 0 : 1);
 
-        world.change(
-                catalog ->
-                        catalog.with(catalog.get(StreamWorld.STREAM).without(StreamWorld.group())));
+        world.change(catalog ->
+                catalog.with(catalog.get(StreamWorld.STREAM).without(StreamWorld.group())));
 
         assertThat(rows()).isZero();
     }

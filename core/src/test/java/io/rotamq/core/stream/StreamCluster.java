@@ -155,11 +155,10 @@ class StreamCluster extends StreamWorld {
     }
 
     void isolate(String name) {
-        NAMES.forEach(
-                other -> {
-                    network.cut(name, other);
-                    network.cut(other, name);
-                });
+        NAMES.forEach(other -> {
+            network.cut(name, other);
+            network.cut(other, name);
+        });
     }
 
     void heal() {
@@ -246,10 +245,8 @@ class StreamCluster extends StreamWorld {
         etcd.advance(millis);
         instances
                 .values()
-                .forEach(
-                        each ->
-                                IntStream.range(0, SHARDS)
-                                        .forEach(shard -> each.core.shard(shard).tick()));
+                .forEach(each ->
+                        IntStream.range(0, SHARDS).forEach(shard -> each.core.shard(shard).tick()));
     }
 
     @Override

@@ -25,11 +25,10 @@ class StreamRedeliveryTest {
         world.declare(GroupType.KEY_SHARED, 1);
         StreamClient a =
                 world.worker("a", 10)
-                        .work(
-                                seen ->
-                                        seen.payload().equals("k:2") && seen.attempt() < 5
-                                                ? Answer.REJECT
-                                                : Answer.ACK);
+                        .work(seen ->
+                                seen.payload().equals("k:2") && seen.attempt() < 5
+                                        ? Answer.REJECT
+                                        : Answer.ACK);
         world.publish(5, "k", "other");
         world.pass(2_000);
 

@@ -67,11 +67,10 @@ class StreamRetentionTest {
 
         long stored =
                 IntStream.range(0, 4)
-                        .mapToLong(
-                                each ->
-                                        world.read(StreamWorld.STREAM, each).stream()
-                                                .mapToLong(StreamRecord::size)
-                                                .sum())
+                        .mapToLong(each ->
+                                world.read(StreamWorld.STREAM, each).stream()
+                                        .mapToLong(StreamRecord::size)
+                                        .sum())
                         .sum();
         assertThat(world.streamStatus().bytes()).isEqualTo(stored).isBetween(19_700L, 20_000L);
     }

@@ -89,10 +89,9 @@ class StreamSimulationTest {
             join("last", 0);
             for (int i = 0; i < 20_000 && world.status().lag() > 0; i++) {
                 workers.values()
-                        .forEach(
-                                each ->
-                                        List.copyOf(each.unanswered)
-                                                .forEach(seen -> answer(each, seen, true)));
+                        .forEach(each ->
+                                List.copyOf(each.unanswered)
+                                        .forEach(seen -> answer(each, seen, true)));
                 if (world.status().workers().isEmpty()) {
                     join("last", 0);
                 }
@@ -262,12 +261,11 @@ class StreamSimulationTest {
                 }
             }
             assertThat(stored).isNotEmpty().doesNotHaveDuplicates();
-            publishers.forEach(
-                    each ->
-                            require(
-                                    stored.containsAll(each.confirmed),
-                                    "a confirmed message is not stored",
-                                    each.id));
+            publishers.forEach(each ->
+                    require(
+                            stored.containsAll(each.confirmed),
+                            "a confirmed message is not stored",
+                            each.id));
             require(crashes || Set.copyOf(dead).size() == dead.size(), "dead-lettered twice", dead);
         }
 

@@ -50,11 +50,10 @@ public final class DistinguishedNames {
 
     public static String rfc2253(X500Principal name) {
         return parts(name).reversed().stream()
-                .map(
-                        part ->
-                                List.of(part.getTypesAndValues()).reversed().stream()
-                                        .map(DistinguishedNames::print)
-                                        .collect(Collectors.joining("+")))
+                .map(part ->
+                        List.of(part.getTypesAndValues()).reversed().stream()
+                                .map(DistinguishedNames::print)
+                                .collect(Collectors.joining("+")))
                 .collect(Collectors.joining(","));
     }
 

@@ -140,10 +140,9 @@ public final class PemReader {
     private static void refuseRejectedUses(Path file, byte[] trustSettings) throws IOException {
         if (trustSettings.length > 0
                 && Arrays.stream(ASN1Sequence.getInstance(trustSettings).toArray())
-                        .anyMatch(
-                                each ->
-                                        each instanceof ASN1TaggedObject tagged
-                                                && tagged.hasContextTag(0))) {
+                        .anyMatch(each ->
+                                each instanceof ASN1TaggedObject tagged
+                                        && tagged.hasContextTag(0))) {
             throw new IOException(
                     file
                             + ": a TRUSTED CERTIFICATE with rejected uses is not supported; remove"

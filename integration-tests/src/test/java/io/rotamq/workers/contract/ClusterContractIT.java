@@ -63,16 +63,12 @@ class ClusterContractIT {
     }
 
     private void assertRanOnceInOrder(String job) throws IOException {
-        pools.each(
-                (group, worker) -> {
-                    group.awaitEmpty();
-                    assertThat(worker.events())
-                            .containsExactly(
-                                    "start " + job + " 1",
-                                    "end " + job,
-                                    "start done 1",
-                                    "end done");
-                });
+        pools.each((group, worker) -> {
+            group.awaitEmpty();
+            assertThat(worker.events())
+                    .containsExactly(
+                            "start " + job + " 1", "end " + job, "start done 1", "end done");
+        });
     }
 
     private void begin(String job) throws IOException {
@@ -113,9 +109,8 @@ class ClusterContractIT {
         begin("hold");
         drain("n1", "--delay=0s", "--no-wait");
         try {
-            pools.each(
-                    (_, worker) ->
-                            worker.awaitLog("at 127.0.0.1:" + cluster.node("n0").port() + " as"));
+            pools.each((_, worker) ->
+                    worker.awaitLog("at 127.0.0.1:" + cluster.node("n0").port() + " as"));
             pools.each((_, worker) -> worker.release("hold"));
 
             assertRanOnceInOrder("hold");
@@ -146,16 +141,14 @@ class ClusterContractIT {
             cluster.awaitSettled();
         }
 
-        pools.each(
-                (group, worker) -> {
-                    group.publish("b", "done-other");
-                    worker.await("end done-other");
-                    assertThat(worker.events())
-                            .containsExactly(
-                                    "start deaf 1", "start done-other 1", "end done-other");
-                    worker.release("deaf");
-                    worker.await("start deaf 2", "end done");
-                });
+        pools.each((group, worker) -> {
+            group.publish("b", "done-other");
+            worker.await("end done-other");
+            assertThat(worker.events())
+                    .containsExactly("start deaf 1", "start done-other 1", "end done-other");
+            worker.release("deaf");
+            worker.await("start deaf 2", "end done");
+        });
     }
 
     /** Last, since the node may lose its store meanwhile, and then exits. */
@@ -175,14 +168,13 @@ class ClusterContractIT {
             cluster.node("n2").unsuspend();
         }
 
-        pools.each(
-                (_, worker) ->
-                        assertThat(worker.steps())
-                                .startsWith(
-                                        "start hold",
-                                        "cancelled hold",
-                                        "start hold",
-                                        "end hold",
-                                        "start done"));
+        pools.each((_, worker) ->
+                assertThat(worker.steps())
+                        .startsWith(
+                                "start hold",
+                                "cancelled hold",
+                                "start hold",
+                                "end hold",
+                                "start done"));
     }
 }

@@ -71,17 +71,16 @@ class OutageContractIT {
         pools.each((_, worker) -> worker.awaitJoins(3));
         pools.each((_, worker) -> worker.release("hold"));
 
-        pools.each(
-                (group, worker) -> {
-                    group.awaitEmpty();
-                    assertThat(worker.events())
-                            .hasSize(2 * (SHORT_JOBS + 3))
-                            .containsSubsequence("end hold", "start done 1", "end done")
-                            .containsSubsequence(
-                                    IntStream.range(0, SHORT_JOBS)
-                                            .mapToObj(i -> "end sleep-20-" + i)
-                                            .toList());
-                });
+        pools.each((group, worker) -> {
+            group.awaitEmpty();
+            assertThat(worker.events())
+                    .hasSize(2 * (SHORT_JOBS + 3))
+                    .containsSubsequence("end hold", "start done 1", "end done")
+                    .containsSubsequence(
+                            IntStream.range(0, SHORT_JOBS)
+                                    .mapToObj(i -> "end sleep-20-" + i)
+                                    .toList());
+        });
     }
 
     @Test
@@ -95,16 +94,12 @@ class OutageContractIT {
         assertThat(broker.stop()).isZero();
         startBroker();
 
-        pools.each(
-                (group, worker) -> {
-                    group.awaitEmpty();
-                    assertThat(worker.events())
-                            .containsExactly(
-                                    "start sleep-60000 1",
-                                    "end sleep-60000",
-                                    "start done 1",
-                                    "end done");
-                });
+        pools.each((group, worker) -> {
+            group.awaitEmpty();
+            assertThat(worker.events())
+                    .containsExactly(
+                            "start sleep-60000 1", "end sleep-60000", "start done 1", "end done");
+        });
     }
 
     @Test
@@ -112,25 +107,23 @@ class OutageContractIT {
         startHolding(List.of(port), "--lease=10s");
 
         broker.signal("STOP");
-        pools.each(
-                (_, worker) -> {
-                    worker.await("cancelled hold");
-                    worker.awaitLog("trying again");
-                    worker.release("hold");
-                });
+        pools.each((_, worker) -> {
+            worker.await("cancelled hold");
+            worker.awaitLog("trying again");
+            worker.release("hold");
+        });
         broker.signal("CONT");
 
-        pools.each(
-                (_, worker) -> {
-                    worker.await("end done");
-                    assertThat(worker.steps())
-                            .containsExactly(
-                                    "start hold",
-                                    "cancelled hold",
-                                    "start hold",
-                                    "end hold",
-                                    "start done",
-                                    "end done");
-                });
+        pools.each((_, worker) -> {
+            worker.await("end done");
+            assertThat(worker.steps())
+                    .containsExactly(
+                            "start hold",
+                            "cancelled hold",
+                            "start hold",
+                            "end hold",
+                            "start done",
+                            "end done");
+        });
     }
 }

@@ -185,12 +185,11 @@ class WorkerContractIT {
         ContractWorker worker = group.start(kind, "prefetch=1", "drain-timeout=120");
         worker.await("start hold 1");
         TestCluster.eventually()
-                .until(
-                        () ->
-                                group.json("groups", "jobs", group.name, "--state=running")
-                                                .required("items")
-                                                .size()
-                                        == 2);
+                .until(() ->
+                        group.json("groups", "jobs", group.name, "--state=running")
+                                        .required("items")
+                                        .size()
+                                == 2);
 
         worker.process.signal("TERM");
         worker.awaitLog("stopping; jobs still running: 1");
@@ -241,12 +240,11 @@ class WorkerContractIT {
         TestCluster.eventually().until(() -> !group.jobs().contains("\"state\":\"running\""));
         assertThat(group.json("groups", "jobs", group.name).required("items"))
                 .singleElement()
-                .satisfies(
-                        job -> {
-                            assertThat(job.required("key").asString()).isEqualTo(key);
-                            assertThat(job.required("state").asString()).isEqualTo("waiting");
-                            assertThat(job.required("failing-since").isNull()).isTrue();
-                        });
+                .satisfies(job -> {
+                    assertThat(job.required("key").asString()).isEqualTo(key);
+                    assertThat(job.required("state").asString()).isEqualTo("waiting");
+                    assertThat(job.required("failing-since").isNull()).isTrue();
+                });
     }
 
     @ParameterizedTest
@@ -344,11 +342,8 @@ class WorkerContractIT {
 
             List<Received> answers = asker.receive(3);
             assertThat(answers)
-                    .map(
-                            each ->
-                                    new String(
-                                            each.properties().binary(Property.CORRELATION_DATA),
-                                            UTF_8))
+                    .map(each ->
+                            new String(each.properties().binary(Property.CORRELATION_DATA), UTF_8))
                     .containsExactly("fail", "dead", "broken");
             assertThat(answers).map(Received::text).containsExactly("answer to fail", "", "");
             assertThat(answers)

@@ -95,12 +95,10 @@ enum WorkerKind {
     private static ProcessBuilder runner(String group, List<String> options) {
         List<String> flags =
                 options.stream()
-                        .map(
-                                each ->
-                                        "--"
-                                                + each.replaceAll(
-                                                                "(timeout|keep-alive)=\\d+", "$0s")
-                                                        .replace("=true", ""))
+                        .map(each ->
+                                "--"
+                                        + each.replaceAll("(timeout|keep-alive)=\\d+", "$0s")
+                                                .replace("=true", ""))
                         .toList();
         return Commands.builder(
                 BrokerLauncher.forTests(Main.class)

@@ -31,15 +31,13 @@ class FailedJobWorkerIT {
     private final List<Message> seen = new CopyOnWriteArrayList<>();
     private final Gate<Transaction> gate =
             Gate.streamPosition(new MemoryStore())
-                    .build(
-                            (event, _) -> {
-                                seen.add(event.message());
-                                if (seen.size() == 1) {
-                                    throw new IOException(
-                                            "no such\nmeter \uffff\ud83d\ude00"
-                                                    + "é".repeat(70_000));
-                                }
-                            });
+                    .build((event, _) -> {
+                        seen.add(event.message());
+                        if (seen.size() == 1) {
+                            throw new IOException(
+                                    "no such\nmeter \uffff\ud83d\ude00" + "é".repeat(70_000));
+                        }
+                    });
 
     @ParameterizedTest
     @EnumSource

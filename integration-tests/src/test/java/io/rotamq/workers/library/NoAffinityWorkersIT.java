@@ -88,14 +88,13 @@ class NoAffinityWorkersIT {
             stores.add(JdbcStore.open(url));
             Gate<JdbcTransaction> gate =
                     gates.apply(stores.getLast())
-                            .build(
-                                    (event, tx) ->
-                                            tx.update(
-                                                    "INSERT INTO effect (device, n, worker) VALUES"
-                                                            + " (?, ?, ?)",
-                                                    event.device().replace(stream + "/", ""),
-                                                    event.text(),
-                                                    name));
+                            .build((event, tx) ->
+                                    tx.update(
+                                            "INSERT INTO effect (device, n, worker) VALUES"
+                                                    + " (?, ?, ?)",
+                                            event.device().replace(stream + "/", ""),
+                                            event.text(),
+                                            name));
             workers.add(
                     Worker.builder(adapter.to(brokers.broker().port()), name)
                             .subscribe(filter)
@@ -123,13 +122,12 @@ class NoAffinityWorkersIT {
     }
 
     private void awaitEffects(List<String> expected) {
-        eventually(
-                () -> {
-                    assertThat(brokers.lag(stream)).isZero();
-                    for (String device : DEVICES) {
-                        assertThat(effects(device)).as(device).isEqualTo(expected);
-                    }
-                });
+        eventually(() -> {
+            assertThat(brokers.lag(stream)).isZero();
+            for (String device : DEVICES) {
+                assertThat(effects(device)).as(device).isEqualTo(expected);
+            }
+        });
     }
 
     private List<String> effects(String device) throws SQLException {
@@ -179,10 +177,9 @@ class NoAffinityWorkersIT {
 
     @Test
     void aStoppedDeviceGoesOnAtEveryWorkerOnceTheCommandHasResumedIt() {
-        startWorkers(
-                store ->
-                        Gate.ordered(store, Bootstrap.startAt(1))
-                                .onGap(Duration.ZERO, GapProcedure.stop()));
+        startWorkers(store ->
+                Gate.ordered(store, Bootstrap.startAt(1))
+                        .onGap(Duration.ZERO, GapProcedure.stop()));
         publish(numbers(2, 6));
         eventually(() -> assertThat(stores.getFirst().stopped(10)).hasSameSizeAs(DEVICES));
         awaitEffects(List.of());

@@ -138,23 +138,20 @@ class BatchIT {
         pool.publishInTurn(1, Pool.jobs(0, 300));
         AtomicInteger alone = new AtomicInteger();
         try (var endpoint =
-                endpoint(
-                        jobs ->
-                                jobs.contains("70")
-                                                && (jobs.size() == 1
-                                                                ? alone.getAndIncrement()
-                                                                : alone.get())
-                                                        < failures
-                                        ? 500
-                                        : 200)) {
+                endpoint(jobs ->
+                        jobs.contains("70")
+                                        && (jobs.size() == 1
+                                                        ? alone.getAndIncrement()
+                                                        : alone.get())
+                                                < failures
+                                ? 500
+                                : 200)) {
             pool.drain("--batch", batch, "--prefetch=40", endpoint.option());
         }
         assertThat(payloads()).hasSize(done).isSorted().doesNotHaveDuplicates();
         assertThat(applied)
-                .allMatch(
-                        job ->
-                                job.get("attempt").asInt()
-                                        == (job.get("payload").asInt() == 70 ? 3 : 1));
+                .allMatch(job ->
+                        job.get("attempt").asInt() == (job.get("payload").asInt() == 70 ? 3 : 1));
     }
 
     @Test
@@ -162,12 +159,10 @@ class BatchIT {
         pool.create("--type=failover");
         pool.publishInTurn(1, Pool.jobs(0, 5));
         try (var endpoint =
-                new ScriptedEndpoint(
-                        (request, _) ->
-                                request.body().equals("1")
-                                                && request.header("Job-Attempt").equals("1")
-                                        ? 500
-                                        : 200)) {
+                new ScriptedEndpoint((request, _) ->
+                        request.body().equals("1") && request.header("Job-Attempt").equals("1")
+                                ? 500
+                                : 200)) {
             pool.drain("--prefetch=4", endpoint.option());
 
             assertThat(endpoint.bodies()).containsExactly("0", "1", "1", "2", "3", "4");
@@ -197,37 +192,33 @@ class BatchIT {
                 var _ = pool.work("--batch=50", "--metrics", port, endpoint.option())) {
             pool.publish(List.of("1"));
 
-            eventually(
-                    () ->
-                            assertThat(
-                                            URI.create("http://127.0.0.1:" + port + "/metrics")
-                                                    .toURL()
-                                                    .openStream())
-                                    .asString(UTF_8)
-                                    .contains(
-                                            "rotamq_work_jobs_total{outcome=\"done\"} 1\n",
-                                            "rotamq_work_batches_total 1\n",
-                                            "rotamq_work_batch_jobs_total 1\n",
-                                            "rotamq_work_batch_splits_total 0\n"));
+            eventually(() ->
+                    assertThat(
+                                    URI.create("http://127.0.0.1:" + port + "/metrics")
+                                            .toURL()
+                                            .openStream())
+                            .asString(UTF_8)
+                            .contains(
+                                    "rotamq_work_jobs_total{outcome=\"done\"} 1\n",
+                                    "rotamq_work_batches_total 1\n",
+                                    "rotamq_work_batch_jobs_total 1\n",
+                                    "rotamq_work_batch_splits_total 0\n"));
             assertThat(applied.getFirst().get("id").isNull()).as("in a plain group").isTrue();
         }
     }
 
     /** Applies the batches whose payloads get a 200. */
     private ScriptedEndpoint endpoint(ToIntFunction<List<String>> status) throws IOException {
-        return new ScriptedEndpoint(
-                (request, _) -> {
-                    List<JsonNode> jobs = lines(request.body());
-                    int answer =
-                            status.applyAsInt(
-                                    jobs.stream()
-                                            .map(job -> job.get("payload").asString())
-                                            .toList());
-                    if (answer == 200) {
-                        applied.addAll(jobs);
-                    }
-                    return answer;
-                });
+        return new ScriptedEndpoint((request, _) -> {
+            List<JsonNode> jobs = lines(request.body());
+            int answer =
+                    status.applyAsInt(
+                            jobs.stream().map(job -> job.get("payload").asString()).toList());
+            if (answer == 200) {
+                applied.addAll(jobs);
+            }
+            return answer;
+        });
     }
 
     private List<Integer> payloads() {

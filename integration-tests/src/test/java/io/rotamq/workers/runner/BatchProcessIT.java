@@ -68,12 +68,11 @@ class BatchProcessIT {
         assertThat(lines).hasSizeGreaterThan(200);
         assertThat(
                         lines.stream()
-                                .map(
-                                        line ->
-                                                JsonMapper.shared()
-                                                        .readTree(line)
-                                                        .get("payload")
-                                                        .asString())
+                                .map(line ->
+                                        JsonMapper.shared()
+                                                .readTree(line)
+                                                .get("payload")
+                                                .asString())
                                 .distinct())
                 .containsExactlyElementsOf(Pool.jobs(0, 200));
     }

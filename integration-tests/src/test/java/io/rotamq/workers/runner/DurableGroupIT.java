@@ -66,11 +66,10 @@ class DurableGroupIT {
                 List.of("200", "202", "408", "429", "500", "503", "0", "400", "422");
         statuses.forEach(status -> publish(status, status));
         try (var endpoint =
-                        new ScriptedEndpoint(
-                                (request, _) ->
-                                        request.header("Job-Attempt").equals("1")
-                                                ? Integer.parseInt(request.body())
-                                                : 200);
+                        new ScriptedEndpoint((request, _) ->
+                                request.header("Job-Attempt").equals("1")
+                                        ? Integer.parseInt(request.body())
+                                        : 200);
                 var work = work("-c4", endpoint.option())) {
             awaitNoLag();
 
@@ -95,18 +94,17 @@ class DurableGroupIT {
         declare();
         publish("a", "job");
         try (var endpoint =
-                        new ScriptedEndpoint(
-                                (request, response) -> {
-                                    response.add(
-                                            "Retry-After",
-                                            asDate
-                                                    ? DateTimeFormatter.RFC_1123_DATE_TIME.format(
-                                                            Instant.now()
-                                                                    .plusSeconds(3)
-                                                                    .atOffset(ZoneOffset.UTC))
-                                                    : "2");
-                                    return request.header("Job-Attempt").equals("1") ? 429 : 200;
-                                });
+                        new ScriptedEndpoint((request, response) -> {
+                            response.add(
+                                    "Retry-After",
+                                    asDate
+                                            ? DateTimeFormatter.RFC_1123_DATE_TIME.format(
+                                                    Instant.now()
+                                                            .plusSeconds(3)
+                                                            .atOffset(ZoneOffset.UTC))
+                                            : "2");
+                            return request.header("Job-Attempt").equals("1") ? 429 : 200;
+                        });
                 var _ = work(endpoint.option())) {
             awaitNoLag();
 
@@ -208,11 +206,8 @@ class DurableGroupIT {
         declare();
         publish("a", "job");
         try (var endpoint =
-                        new ScriptedEndpoint(
-                                (request, _) ->
-                                        request.header("Job-Attempt").equals("1")
-                                                ? afterRelease()
-                                                : 200);
+                        new ScriptedEndpoint((request, _) ->
+                                request.header("Job-Attempt").equals("1") ? afterRelease() : 200);
                 var work = work("--timeout=1s", endpoint.option())) {
             awaitNoLag();
 
@@ -288,18 +283,17 @@ class DurableGroupIT {
         Set<String> busy = ConcurrentHashMap.newKeySet();
         Set<String> overlapping = ConcurrentHashMap.newKeySet();
         try (var endpoint =
-                        new ScriptedEndpoint(
-                                (request, _) -> {
-                                    if (request.body().equals("slow")) {
-                                        return afterRelease();
-                                    }
-                                    if (!busy.add(request.header("Job-Key"))) {
-                                        overlapping.add(request.body());
-                                    }
-                                    Wait.pause(Duration.ofMillis(5));
-                                    busy.remove(request.header("Job-Key"));
-                                    return 200;
-                                });
+                        new ScriptedEndpoint((request, _) -> {
+                            if (request.body().equals("slow")) {
+                                return afterRelease();
+                            }
+                            if (!busy.add(request.header("Job-Key"))) {
+                                overlapping.add(request.body());
+                            }
+                            Wait.pause(Duration.ofMillis(5));
+                            busy.remove(request.header("Job-Key"));
+                            return 200;
+                        });
                 var _ = work("-c4", endpoint.option())) {
             endpoint.awaitRequests(61);
             release.countDown();

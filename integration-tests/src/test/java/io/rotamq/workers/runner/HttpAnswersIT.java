@@ -216,12 +216,11 @@ class HttpAnswersIT {
     }
 
     private static ScriptedEndpoint failingOnce(int status, String retryAfter) throws IOException {
-        return new ScriptedEndpoint(
-                (job, response) -> {
-                    if (retryAfter != null) {
-                        response.add("Retry-After", retryAfter);
-                    }
-                    return job.header("Job-Attempt").equals("1") ? status : 200;
-                });
+        return new ScriptedEndpoint((job, response) -> {
+            if (retryAfter != null) {
+                response.add("Retry-After", retryAfter);
+            }
+            return job.header("Job-Attempt").equals("1") ? status : 200;
+        });
     }
 }

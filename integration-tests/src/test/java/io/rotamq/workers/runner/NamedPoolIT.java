@@ -52,11 +52,10 @@ class NamedPoolIT {
     void everyPlaceOfMaxRunningGoesToAJobThatRuns() throws IOException {
         pool.create("--key=topic-level:2", "--max-running=2");
         try (var endpoint =
-                        new ScriptedEndpoint(
-                                (_, _) -> {
-                                    new CountDownLatch(1).await();
-                                    return 200;
-                                });
+                        new ScriptedEndpoint((_, _) -> {
+                            new CountDownLatch(1).await();
+                            return 200;
+                        });
                 var _ = pool.work("--drain-timeout=0s", endpoint.option())) {
             pool.publishInTurn(20, Pool.jobs(0, 20));
             endpoint.awaitRequests(1);
@@ -177,13 +176,11 @@ class NamedPoolIT {
         try (TrialBrokers cluster = TrialBrokers.cluster(directory);
                 RawClient publisher = cluster.broker().v5();
                 var endpoint =
-                        new ScriptedEndpoint(
-                                (request, _) ->
-                                        request.body().equals("7")
-                                                        && !request.header("Job-Attempt")
-                                                                .equals("3")
-                                                ? 500
-                                                : 200)) {
+                        new ScriptedEndpoint((request, _) ->
+                                request.body().equals("7")
+                                                && !request.header("Job-Attempt").equals("3")
+                                        ? 500
+                                        : 200)) {
             cluster.declare("jobs");
             cluster.streams("subscribe", "jobs", "ordered", "--type=failover");
             Pool.jobs(0, 400)

@@ -136,14 +136,13 @@ class OutageIT {
     }
 
     private ScriptedEndpoint failing(int status) throws IOException {
-        return new ScriptedEndpoint(
-                (job, _) -> {
-                    published.await();
-                    if (broken.get()) {
-                        return status;
-                    }
-                    done.add(job.body());
-                    return 200;
-                });
+        return new ScriptedEndpoint((job, _) -> {
+            published.await();
+            if (broken.get()) {
+                return status;
+            }
+            done.add(job.body());
+            return 200;
+        });
     }
 }

@@ -236,13 +236,12 @@ class PlainGroupIT {
         Pool pool = plain();
         List<CountDownLatch> rounds = List.of(new CountDownLatch(8), new CountDownLatch(8));
         try (var endpoint =
-                        new ScriptedEndpoint(
-                                (job, _) -> {
-                                    var round = rounds.get(Integer.parseInt(job.body()) / 8);
-                                    round.countDown();
-                                    round.await();
-                                    return 200;
-                                });
+                        new ScriptedEndpoint((job, _) -> {
+                            var round = rounds.get(Integer.parseInt(job.body()) / 8);
+                            round.countDown();
+                            round.await();
+                            return 200;
+                        });
                 var work = pool.work("-c8", "--status-interval=50ms", endpoint.option())) {
             pool.publish(jobs(0, 8));
             work.awaitLog(" 8 done");
@@ -302,11 +301,10 @@ class PlainGroupIT {
 
     /** A runner may exit before the broker has handled its DISCONNECT. */
     private static void awaitOffline(Pool pool) {
-        eventually(
-                () ->
-                        assertThat(view(pool).required("members"))
-                                .isNotEmpty()
-                                .noneMatch(each -> each.required("connected").asBoolean()));
+        eventually(() ->
+                assertThat(view(pool).required("members"))
+                        .isNotEmpty()
+                        .noneMatch(each -> each.required("connected").asBoolean()));
     }
 
     private static JsonNode problems(Pool pool) {

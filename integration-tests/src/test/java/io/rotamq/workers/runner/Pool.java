@@ -100,17 +100,16 @@ public final class Pool {
     }
 
     public void awaitDeadLetter(String text) {
-        eventually(
-                () ->
-                        assertThat(
-                                        Cli.run(
-                                                        "groups",
-                                                        "dead-letters",
-                                                        filter,
-                                                        "--json",
-                                                        "--admin",
-                                                        admin)
-                                                .out())
-                                .contains(text));
+        eventually(() ->
+                assertThat(
+                                Cli.run(
+                                                "groups",
+                                                "dead-letters",
+                                                filter,
+                                                "--json",
+                                                "--admin",
+                                                admin)
+                                        .out())
+                        .contains(text));
     }
 }

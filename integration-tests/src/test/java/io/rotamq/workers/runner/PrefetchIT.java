@@ -90,11 +90,10 @@ class PrefetchIT {
     }
 
     private ScriptedEndpoint endpoint() throws IOException {
-        return new ScriptedEndpoint(
-                (_, _) -> {
-                    answers.acquire();
-                    return 200;
-                });
+        return new ScriptedEndpoint((_, _) -> {
+            answers.acquire();
+            return 200;
+        });
     }
 
     private RunningWork work(ScriptedEndpoint endpoint, String options) {
@@ -107,12 +106,11 @@ class PrefetchIT {
 
     private void awaitHeld(int running, int waiting) {
         URI metrics = URI.create("http://127.0.0.1:" + metricsPort + "/metrics");
-        eventually(
-                () ->
-                        assertThat(metrics.toURL().openStream())
-                                .asString(UTF_8)
-                                .contains(
-                                        "rotamq_work_jobs_running " + running + "\n",
-                                        "rotamq_work_jobs_waiting " + waiting + "\n"));
+        eventually(() ->
+                assertThat(metrics.toURL().openStream())
+                        .asString(UTF_8)
+                        .contains(
+                                "rotamq_work_jobs_running " + running + "\n",
+                                "rotamq_work_jobs_waiting " + waiting + "\n"));
     }
 }

@@ -51,10 +51,9 @@ class ExampleErrorIT {
             try {
                 worker.await("its attempt", () -> brokers.lag("jobs") == 0);
                 assertThat(client.receive().properties().users())
-                        .anyMatch(
-                                each ->
-                                        each.name().equals("dead-letter-detail")
-                                                && each.value().contains("Error: " + SENT));
+                        .anyMatch(each ->
+                                each.name().equals("dead-letter-detail")
+                                        && each.value().contains("Error: " + SENT));
             } finally {
                 worker.kill();
             }

@@ -191,13 +191,12 @@ public final class KillTrial implements AutoCloseable {
                 LIMIT,
                 Duration.ofMillis(100),
                 () -> {
-                    devices.forEach(
-                            device ->
-                                    publisher.send(
-                                            PublishPacket.of(
-                                                            stream + "/d" + device,
-                                                            "d" + device + " " + rounds)
-                                                    .qos(1, device)));
+                    devices.forEach(device ->
+                            publisher.send(
+                                    PublishPacket.of(
+                                                    stream + "/d" + device,
+                                                    "d" + device + " " + rounds)
+                                            .qos(1, device)));
                     for (int answers = devices.size(); answers > 0; answers--) {
                         Received pubAck = publisher.read(TIMEOUT);
                         devices.removeIf(

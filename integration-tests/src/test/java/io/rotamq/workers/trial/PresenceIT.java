@@ -132,14 +132,11 @@ class PresenceIT {
             truth.add("worker");
             Map<String, Long> table = new HashMap<>();
             await().atMost(Duration.ofMinutes(2))
-                    .untilAsserted(
-                            () -> {
-                                consume(worker, table);
-                                assertThat(
-                                                table.keySet().stream()
-                                                        .filter(id -> table.get(id) % 2 == 0))
-                                        .containsExactlyInAnyOrderElementsOf(truth);
-                            });
+                    .untilAsserted(() -> {
+                        consume(worker, table);
+                        assertThat(table.keySet().stream().filter(id -> table.get(id) % 2 == 0))
+                                .containsExactlyInAnyOrderElementsOf(truth);
+                    });
             online.values().forEach(RawClient::close);
         }
     }

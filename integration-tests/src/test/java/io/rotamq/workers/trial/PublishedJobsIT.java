@@ -49,11 +49,9 @@ class PublishedJobsIT {
         run("groups create %s %<s/# --key topic-level:2 %s".formatted(name, options).strip());
         for (ClusterNode node : brokers.running()) {
             TestCluster.eventually()
-                    .until(
-                            () ->
-                                    Cli.run("streams", "show", name, "--admin", node.admin().url())
-                                                    .status()
-                                            == 0);
+                    .until(() ->
+                            Cli.run("streams", "show", name, "--admin", node.admin().url()).status()
+                                    == 0);
         }
     }
 
@@ -80,14 +78,10 @@ class PublishedJobsIT {
         Map<String, String> topics = new ConcurrentHashMap<>();
         IntStream.range(0, 24)
                 .parallel()
-                .forEach(
-                        i ->
-                                topics.put(
-                                        jobs(i, "many/" + i, "")
-                                                .required(0)
-                                                .required("id")
-                                                .asString(),
-                                        "many/" + i));
+                .forEach(i ->
+                        topics.put(
+                                jobs(i, "many/" + i, "").required(0).required("id").asString(),
+                                "many/" + i));
 
         assertThat(topics)
                 .hasSize(24)

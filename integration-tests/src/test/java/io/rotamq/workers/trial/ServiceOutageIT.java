@@ -93,12 +93,11 @@ class ServiceOutageIT {
 
             try (var _ = workDuringOutage()) {
                 awaitAttempt(devices, 12);
-                eventually(
-                        () ->
-                                assertThat(
-                                                json(brokers.streams("show", pool, "--json"))
-                                                        .findValuesAsString("leader"))
-                                        .contains("n2"));
+                eventually(() ->
+                        assertThat(
+                                        json(brokers.streams("show", pool, "--json"))
+                                                .findValuesAsString("leader"))
+                                .contains("n2"));
                 brokers.killLastNode();
                 Files.delete(directory.resolve("attempts"));
                 awaitAttempt(devices, 15);
@@ -149,11 +148,10 @@ class ServiceOutageIT {
                             .code(0x80)
                             .with(Property.REASON_STRING, ERROR));
 
-            eventually(
-                    () ->
-                            assertThat(deadLetters())
-                                    .map(letter -> letter.path("detail").asString())
-                                    .containsExactly(ERROR));
+            eventually(() ->
+                    assertThat(deadLetters())
+                            .map(letter -> letter.path("detail").asString())
+                            .containsExactly(ERROR));
         }
     }
 
@@ -189,15 +187,12 @@ class ServiceOutageIT {
     }
 
     private void awaitAttempt(List<String> devices, int attempt) {
-        eventually(
-                () ->
-                        assertThat(lines("attempts"))
-                                .filteredOn(
-                                        line ->
-                                                line.length == 3
-                                                        && Integer.parseInt(line[2]) >= attempt)
-                                .map(line -> line[0])
-                                .containsAll(devices));
+        eventually(() ->
+                assertThat(lines("attempts"))
+                        .filteredOn(
+                                line -> line.length == 3 && Integer.parseInt(line[2]) >= attempt)
+                        .map(line -> line[0])
+                        .containsAll(devices));
         assertThat(lines("attempts"))
                 .filteredOn(line -> line.length == 3)
                 .map(line -> line[1])
@@ -205,10 +200,9 @@ class ServiceOutageIT {
     }
 
     private void assertDoneInOrder(List<String> devices) {
-        eventually(
-                () ->
-                        assertThat(lines("done").stream().map(line -> line[0] + line[1]).distinct())
-                                .hasSize(5 * devices.size()));
+        eventually(() ->
+                assertThat(lines("done").stream().map(line -> line[0] + line[1]).distinct())
+                        .hasSize(5 * devices.size()));
         for (String device : devices) {
             // An election may repeat a job, but never after its successor.
             assertThat(lines("done"))

@@ -100,11 +100,10 @@ class ConnackEncoderTest {
                         12L, "2006008703" + "13001e",
                         8L, "2006008703" + "13001e",
                         7L, "");
-        byMaximum.forEach(
-                (maximum, expected) ->
-                        assertThat(encode(ProtocolVersion.MQTT_5, maximum, connack))
-                                .as("maximum %d", maximum)
-                                .isEqualTo(expected));
+        byMaximum.forEach((maximum, expected) ->
+                assertThat(encode(ProtocolVersion.MQTT_5, maximum, connack))
+                        .as("maximum %d", maximum)
+                        .isEqualTo(expected));
     }
 
     @ParameterizedTest

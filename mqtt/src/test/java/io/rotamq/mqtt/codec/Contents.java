@@ -18,9 +18,8 @@ final class Contents {
                     list.stream().map(Contents::of).collect(Collectors.joining(", ", "[", "]"));
             case Record fields ->
                     Stream.of(fields.getClass().getRecordComponents())
-                            .map(
-                                    component ->
-                                            component.getName() + "=" + of(get(component, fields)))
+                            .map(component ->
+                                    component.getName() + "=" + of(get(component, fields)))
                             .collect(
                                     Collectors.joining(
                                             ", ", fields.getClass().getSimpleName() + "(", ")"));

@@ -113,10 +113,8 @@ class HiveMqOracleTest {
 
     private static List<UserProperty> ours(MqttMessageWithUserProperties message) {
         return message.getUserProperties().asList().stream()
-                .map(
-                        pair ->
-                                new UserProperty(
-                                        pair.getName().toString(), pair.getValue().toString()))
+                .map(pair ->
+                        new UserProperty(pair.getName().toString(), pair.getValue().toString()))
                 .toList();
     }
 

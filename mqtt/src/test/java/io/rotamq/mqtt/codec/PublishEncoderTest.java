@@ -135,10 +135,8 @@ class PublishEncoderTest {
         assertThat(v5(size - 1, 0).fits(message, 60, ids)).isFalse();
         ByteBuf refused = Unpooled.buffer();
         assertThatIllegalArgumentException()
-                .isThrownBy(
-                        () ->
-                                v5(size - 1, 0)
-                                        .publish(refused, message, 1, 2, false, false, 60, ids));
+                .isThrownBy(() ->
+                        v5(size - 1, 0).publish(refused, message, 1, 2, false, false, 60, ids));
         assertThat(refused.isReadable()).isFalse();
     }
 

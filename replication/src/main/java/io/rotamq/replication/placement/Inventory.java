@@ -106,14 +106,13 @@ public record Inventory(String cluster, int slotCount, int slots, Map<GroupName,
     /** For {@link #parse}. */
     public String text() {
         RecordFields fields = RecordSet.slotFields(slotCount, slots).with("cluster", cluster);
-        groups.forEach(
-                (name, group) -> {
-                    Copy copy = group.copy();
-                    fields.with(
-                            name.toString(),
-                            "%s %s %s".formatted(group.id(), group.version(), group.state())
-                                    + (copy == null ? "" : " " + copy.term() + " " + copy.index()));
-                });
+        groups.forEach((name, group) -> {
+            Copy copy = group.copy();
+            fields.with(
+                    name.toString(),
+                    "%s %s %s".formatted(group.id(), group.version(), group.state())
+                            + (copy == null ? "" : " " + copy.term() + " " + copy.index()));
+        });
         return fields.toString();
     }
 }

@@ -114,10 +114,8 @@ public final class Placement {
         GroupRecord own = topology.groups().get(new GroupName.NodeStore(PeerRecord.nodeOf(peer)));
         return own != null
                 && own.lagging().stream()
-                        .anyMatch(
-                                other ->
-                                        topology.live().contains(other)
-                                                && !own.damaged().contains(other));
+                        .anyMatch(other ->
+                                topology.live().contains(other) && !own.damaged().contains(other));
     }
 
     /**
@@ -139,11 +137,10 @@ public final class Placement {
             }
         }
         wanted.stream()
-                .filter(
-                        peer ->
-                                !voters.contains(peer)
-                                        && group.joining().contains(peer)
-                                        && topology.live().contains(peer))
+                .filter(peer ->
+                        !voters.contains(peer)
+                                && group.joining().contains(peer)
+                                && topology.live().contains(peer))
                 .findFirst()
                 .ifPresent(next::add);
         boolean adds = next.size() > voters.size();
@@ -151,11 +148,10 @@ public final class Placement {
         Optional<String> surplus =
                 voters.stream()
                         .filter(peer -> !wanted.contains(peer) && !peer.equals(leader))
-                        .filter(
-                                peer ->
-                                        tooMany
-                                                || (topology.removed().contains(peer)
-                                                        && next.containsAll(wanted)))
+                        .filter(peer ->
+                                tooMany
+                                        || (topology.removed().contains(peer)
+                                                && next.containsAll(wanted)))
                         .filter(peer -> !working.contains(peer) || working.containsAll(voters))
                         .sorted()
                         .findFirst();

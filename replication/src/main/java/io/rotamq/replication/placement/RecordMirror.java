@@ -93,11 +93,10 @@ final class RecordMirror {
         } else if (remoteIdentity().equals(records.identity().id())) {
             List<Map.Entry<String, String>> missing =
                     records.values().entrySet().stream()
-                            .filter(
-                                    record ->
-                                            !record.getKey().equals(CLUSTER)
-                                                    && !record.getValue()
-                                                            .equals(remoteValue(record.getKey())))
+                            .filter(record ->
+                                    !record.getKey().equals(CLUSTER)
+                                            && !record.getValue()
+                                                    .equals(remoteValue(record.getKey())))
                             .toList();
             for (Map.Entry<String, String> record : missing) {
                 // This copy may be older than the group's first use.
@@ -221,12 +220,11 @@ final class RecordMirror {
     private final class Changes implements Registry.Watcher {
         @Override
         public void snapshot(List<Registry.Entry> entries, long revision) {
-            post(
-                    () -> {
-                        remote.clear();
-                        entries.forEach(entry -> remote.put(entry.key(), entry));
-                        current = true;
-                    });
+            post(() -> {
+                remote.clear();
+                entries.forEach(entry -> remote.put(entry.key(), entry));
+                current = true;
+            });
         }
 
         @Override

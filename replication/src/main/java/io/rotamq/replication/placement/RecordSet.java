@@ -51,10 +51,8 @@ public record RecordSet(Map<String, String> values) {
         if (slots > 0) {
             values.put(SLOTS, slotFields(slotCount, slots).with(VERSION, 1).toString());
         }
-        groups.forEach(
-                group ->
-                        values.put(
-                                GROUP + group.name(), group.fields().with(VERSION, 1).toString()));
+        groups.forEach(group ->
+                values.put(GROUP + group.name(), group.fields().with(VERSION, 1).toString()));
         return new RecordSet(values);
     }
 
@@ -80,12 +78,11 @@ public record RecordSet(Map<String, String> values) {
     Map<String, String> imports() {
         Map<String, String> unfinished = new TreeMap<>();
         under(IMPORT)
-                .forEach(
-                        (node, fields) -> {
-                            if (fields.number("done", 0) == 0) {
-                                unfinished.put(node, fields.text("progress", ""));
-                            }
-                        });
+                .forEach((node, fields) -> {
+                    if (fields.number("done", 0) == 0) {
+                        unfinished.put(node, fields.text("progress", ""));
+                    }
+                });
         return unfinished;
     }
 
@@ -143,13 +140,12 @@ public record RecordSet(Map<String, String> values) {
                         .collect(Collectors.toSet());
         Map<GroupName, GroupRecord> groups = new LinkedHashMap<>();
         under(GROUP)
-                .forEach(
-                        (text, fields) -> {
-                            GroupName name = GroupName.parse(text);
-                            if (name != null) {
-                                groups.put(name, GroupRecord.of(name, fields));
-                            }
-                        });
+                .forEach((text, fields) -> {
+                    GroupName name = GroupName.parse(text);
+                    if (name != null) {
+                        groups.put(name, GroupRecord.of(name, fields));
+                    }
+                });
         int slots =
                 (int)
                         RecordFields.parse(values.getOrDefault(SLOTS, ""))
@@ -166,12 +162,11 @@ public record RecordSet(Map<String, String> values) {
     /** By the rest of their keys. */
     Map<String, RecordFields> under(String prefix) {
         Map<String, RecordFields> found = new TreeMap<>();
-        values.forEach(
-                (key, value) -> {
-                    if (key.startsWith(prefix)) {
-                        found.put(key.substring(prefix.length()), RecordFields.parse(value));
-                    }
-                });
+        values.forEach((key, value) -> {
+            if (key.startsWith(prefix)) {
+                found.put(key.substring(prefix.length()), RecordFields.parse(value));
+            }
+        });
         return found;
     }
 }

@@ -21,13 +21,11 @@ public final class RecoveryPlan {
         this.disks = disks;
         for (Inventory disk : disks.values()) {
             disk.groups()
-                    .forEach(
-                            (name, group) ->
-                                    latest.merge(
-                                            name,
-                                            group,
-                                            (one, other) ->
-                                                    other.version() > one.version() ? other : one));
+                    .forEach((name, group) ->
+                            latest.merge(
+                                    name,
+                                    group,
+                                    (one, other) -> other.version() > one.version() ? other : one));
         }
     }
 
@@ -53,12 +51,11 @@ public final class RecoveryPlan {
     /** For the log: the node that restores each group. */
     public String describe() {
         Map<GroupName, String> restored = sources();
-        latest.forEach(
-                (name, group) -> {
-                    if (group.state() == Inventory.State.DROPPED) {
-                        restored.remove(name);
-                    }
-                });
+        latest.forEach((name, group) -> {
+            if (group.state() == Inventory.State.DROPPED) {
+                restored.remove(name);
+            }
+        });
         return restored.toString();
     }
 
@@ -76,14 +73,13 @@ public final class RecoveryPlan {
             return Optional.of(owner); // the replicas on other nodes are outdated
         }
         Map<String, Inventory.Copy> copies = new TreeMap<>();
-        disks.forEach(
-                (node, disk) -> {
-                    Inventory.Group group = disk.groups().get(name);
-                    // A group that was created anew has another log.
-                    if (group != null && group.id().equals(current.id()) && group.copy() != null) {
-                        copies.put(node, group.copy());
-                    }
-                });
+        disks.forEach((node, disk) -> {
+            Inventory.Group group = disk.groups().get(name);
+            // A group that was created anew has another log.
+            if (group != null && group.id().equals(current.id()) && group.copy() != null) {
+                copies.put(node, group.copy());
+            }
+        });
         return copies.entrySet().stream()
                 .sorted(Comparator.comparing(copy -> !copy.getKey().equals(owner)))
                 .reduce((best, next) -> next.getValue().isNewerThan(best.getValue()) ? next : best)
@@ -94,20 +90,17 @@ public final class RecoveryPlan {
     public RecordSet records(ClusterIdentity identity, boolean withNodeStores) {
         Map<GroupName, String> sources = sources();
         List<GroupRecord> awaited = new ArrayList<>();
-        latest.forEach(
-                (name, group) -> {
-                    if (group.state() == Inventory.State.USED
-                            || (group.state() == Inventory.State.EMPTY
-                                    && sources.containsKey(name))) {
-                        if (name instanceof GroupName.Slot) {
-                            String source = sources.getOrDefault(name, identity.founder());
-                            awaited.add(GroupRecord.inBackup(name, source));
-                        } else if (withNodeStores
-                                && name instanceof GroupName.NodeStore(String owner)) {
-                            awaited.add(GroupRecord.inBackup(name, owner));
-                        }
-                    }
-                });
+        latest.forEach((name, group) -> {
+            if (group.state() == Inventory.State.USED
+                    || (group.state() == Inventory.State.EMPTY && sources.containsKey(name))) {
+                if (name instanceof GroupName.Slot) {
+                    String source = sources.getOrDefault(name, identity.founder());
+                    awaited.add(GroupRecord.inBackup(name, source));
+                } else if (withNodeStores && name instanceof GroupName.NodeStore(String owner)) {
+                    awaited.add(GroupRecord.inBackup(name, owner));
+                }
+            }
+        });
         Inventory largest =
                 disks.values().stream()
                         .max(Comparator.comparingInt(Inventory::slots))
@@ -127,13 +120,12 @@ public final class RecoveryPlan {
         Map<GroupName, String> sources = new HashMap<>();
         RecordFields.parse(records.values().getOrDefault(RecordSet.SOURCES, ""))
                 .all()
-                .forEach(
-                        (key, node) -> {
-                            GroupName name = GroupName.parse(key);
-                            if (name != null) {
-                                sources.put(name, node);
-                            }
-                        });
+                .forEach((key, node) -> {
+                    GroupName name = GroupName.parse(key);
+                    if (name != null) {
+                        sources.put(name, node);
+                    }
+                });
         return sources;
     }
 }

@@ -64,10 +64,8 @@ public record Topology(
         return successor != null
                 && !successor.id().equals(id)
                 && groups.values().stream()
-                        .anyMatch(
-                                group ->
-                                        group.isEstablished()
-                                                && group.voters().contains(successor.id()))
+                        .anyMatch(group ->
+                                group.isEstablished() && group.voters().contains(successor.id()))
                 && groups.values().stream()
                         .noneMatch(group -> group.voters().contains(id) && hasLostMajority(group));
     }
@@ -107,11 +105,8 @@ public record Topology(
             return Set.of();
         }
         return group.voters().stream()
-                .map(
-                        peer ->
-                                group.isEstablished()
-                                        ? peer
-                                        : PeerRecord.backupId(PeerRecord.nodeOf(peer)))
+                .map(peer ->
+                        group.isEstablished() ? peer : PeerRecord.backupId(PeerRecord.nodeOf(peer)))
                 .filter(peer -> name instanceof GroupName.Slot || PeerRecord.isBackup(peer))
                 .filter(peer -> !abandoned.contains(peer))
                 .collect(Collectors.toSet());
@@ -134,13 +129,12 @@ public record Topology(
                         .map(PeerRecord::nodeOf);
         Stream<String> stored =
                 groups.values().stream()
-                        .flatMap(
-                                group ->
-                                        group.name() instanceof GroupName.NodeStore(String owner)
-                                                        && group.recoverable()
-                                                        && canReturn(group, owner)
-                                                ? Stream.of(owner)
-                                                : Stream.empty());
+                        .flatMap(group ->
+                                group.name() instanceof GroupName.NodeStore(String owner)
+                                                && group.recoverable()
+                                                && canReturn(group, owner)
+                                        ? Stream.of(owner)
+                                        : Stream.empty());
         return Stream.concat(running, stored).collect(Collectors.toSet());
     }
 

@@ -139,10 +139,9 @@ public final class PeerResolver extends NameResolverProvider {
                                     host + ":" + address.port())
                             .build();
             return Stream.of(InetAddress.getAllByName(address.host()))
-                    .map(
-                            ip ->
-                                    new EquivalentAddressGroup(
-                                            new InetSocketAddress(ip, address.port()), authority))
+                    .map(ip ->
+                            new EquivalentAddressGroup(
+                                    new InetSocketAddress(ip, address.port()), authority))
                     .toList();
         }
 

@@ -79,14 +79,13 @@ public final class RaftHost implements AutoCloseable {
                         .setParameters(
                                 RatisOptions.parameters(
                                         new RecipientCheck(self, this::running), endpoint))
-                        .setStateMachineRegistry(
-                                group ->
-                                        machines.compute(
-                                                group.getUuid(),
-                                                (id, closed) ->
-                                                        new StoreStateMachine(
-                                                                stores.apply(id),
-                                                                () -> leaderChanged.run())))
+                        .setStateMachineRegistry(group ->
+                                machines.compute(
+                                        group.getUuid(),
+                                        (id, closed) ->
+                                                new StoreStateMachine(
+                                                        stores.apply(id),
+                                                        () -> leaderChanged.run())))
                         .build();
         RaftServerConfigKeys.setStorageDir(properties, List.of(this.directory.toFile()));
         try {
@@ -150,12 +149,11 @@ public final class RaftHost implements AutoCloseable {
 
     /** Starts again the replicas that may recover, and stops those that have failed. */
     public void restartFailed() throws IOException {
-        faults.forEach(
-                (group, history) -> {
-                    if (!replicas.containsKey(group) && history.isRestartDue()) {
-                        tryStart(group);
-                    }
-                });
+        faults.forEach((group, history) -> {
+            if (!replicas.containsKey(group) && history.isRestartDue()) {
+                tryStart(group);
+            }
+        });
         // Second, so that the caller sees a fault before that of a failed restart replaces it.
         for (Replica replica : replicas()) {
             if (!replica.isRunning()) {

@@ -223,11 +223,10 @@ public final class Replica {
         Collection<CommitInfoProto> commits = division.getCommitInfos();
         long newest = commits.stream().mapToLong(CommitInfoProto::getCommitIndex).max().orElse(0);
         Map<String, Long> lag = new HashMap<>();
-        commits.forEach(
-                commit ->
-                        lag.put(
-                                commit.getServer().getId().toStringUtf8(),
-                                newest - commit.getCommitIndex()));
+        commits.forEach(commit ->
+                lag.put(
+                        commit.getServer().getId().toStringUtf8(),
+                        newest - commit.getCommitIndex()));
         lag.put(server.getId().toString(), Math.max(0, newest - appliedIndex()));
         return lag;
     }
@@ -240,10 +239,8 @@ public final class Replica {
     /** The followers that answered this leader within an election timeout. */
     public Set<String> responsiveFollowers() {
         return followerInfos()
-                .filter(
-                        follower ->
-                                follower.getLastRpcElapsedTimeMs()
-                                        < RatisOptions.MAX_ELECTION_MILLIS)
+                .filter(follower ->
+                        follower.getLastRpcElapsedTimeMs() < RatisOptions.MAX_ELECTION_MILLIS)
                 .map(Replica::peerId)
                 .collect(Collectors.toSet());
     }
@@ -269,15 +266,10 @@ public final class Replica {
     /** Changes the voters, after new ones have caught up. */
     public CompletableFuture<Boolean> reconfigure(Set<String> voters) {
         List<RaftPeer> peers = voters.stream().map(PeerResolver::peer).toList();
-        return call(
-                () ->
-                        server.setConfigurationAsync(
-                                new SetConfigurationRequest(
-                                        client,
-                                        server.getId(),
-                                        group,
-                                        calls.incrementAndGet(),
-                                        peers)));
+        return call(() ->
+                server.setConfigurationAsync(
+                        new SetConfigurationRequest(
+                                client, server.getId(), group, calls.incrementAndGet(), peers)));
     }
 
     /**
@@ -286,11 +278,10 @@ public final class Replica {
      */
     public CompletableFuture<Boolean> transferLeadership(String peer) {
         return resign(RaftPeerId.valueOf(peer))
-                .thenComposeAsync(
-                        moved ->
-                                moved || !isLeader()
-                                        ? CompletableFuture.completedFuture(moved)
-                                        : resumeAfterFailedTransfer())
+                .thenComposeAsync(moved ->
+                        moved || !isLeader()
+                                ? CompletableFuture.completedFuture(moved)
+                                : resumeAfterFailedTransfer())
                 // A transfer, a write and a resignation; the write has no time limit in Ratis.
                 .completeOnTimeout(false, 3 * TRANSFER_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -301,11 +292,10 @@ public final class Replica {
      */
     private CompletableFuture<Boolean> resumeAfterFailedTransfer() {
         return submit(Command.NO_OP)
-                .thenComposeAsync(
-                        written ->
-                                written || !isLeader()
-                                        ? CompletableFuture.completedFuture(false)
-                                        : stepDown().thenApply(_ -> false));
+                .thenComposeAsync(written ->
+                        written || !isLeader()
+                                ? CompletableFuture.completedFuture(false)
+                                : stepDown().thenApply(_ -> false));
     }
 
     /** Unlike a transfer, this also works during a change of voters, which it aborts. */
@@ -315,16 +305,15 @@ public final class Replica {
 
     /** Needs no write of the local disk. Without a successor, the followers elect one. */
     CompletableFuture<Boolean> resign(@Nullable RaftPeerId successor) {
-        return call(
-                () ->
-                        server.transferLeadershipAsync(
-                                new TransferLeadershipRequest(
-                                        client,
-                                        server.getId(),
-                                        group,
-                                        calls.incrementAndGet(),
-                                        successor,
-                                        TRANSFER_MILLIS)));
+        return call(() ->
+                server.transferLeadershipAsync(
+                        new TransferLeadershipRequest(
+                                client,
+                                server.getId(),
+                                group,
+                                calls.incrementAndGet(),
+                                successor,
+                                TRANSFER_MILLIS)));
     }
 
     /** Starts an election although the leader is alive, as if it had transferred its role. */
@@ -398,10 +387,8 @@ public final class Replica {
                         .setType(RaftClientRequest.writeRequestType())
                         .build();
         // The server would pass the request to another thread and wait for it there.
-        return call(
-                () ->
-                        ((RaftClientAsynchronousProtocol) division)
-                                .submitClientRequestAsync(request));
+        return call(() ->
+                ((RaftClientAsynchronousProtocol) division).submitClientRequestAsync(request));
     }
 
     /**

@@ -116,12 +116,11 @@ final class ReplicaMonitor implements AutoCloseable {
                 step,
                 seconds);
         // Ratis may hold the replica's lock while it waits for the disk.
-        Thread.startVirtualThread(
-                () -> {
-                    if (!replica.resign(RaftPeerId.valueOf(successor)).join()) {
-                        var _ = replica.stepDown();
-                    }
-                });
+        Thread.startVirtualThread(() -> {
+            if (!replica.resign(RaftPeerId.valueOf(successor)).join()) {
+                var _ = replica.stepDown();
+            }
+        });
     }
 
     @Override

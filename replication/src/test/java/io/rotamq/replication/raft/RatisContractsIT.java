@@ -69,10 +69,8 @@ class RatisContractsIT {
         @Override
         protected void setFreeBytes(Store store, long bytes) {
             group.replica(peer).setFollowersNearlyFull(bytes < RESERVE ? List.of("n1") : List.of());
-            await().until(
-                            () ->
-                                    bytes >= RESERVE
-                                            || store.state() instanceof Store.State.NearlyFull);
+            await().until(() ->
+                    bytes >= RESERVE || store.state() instanceof Store.State.NearlyFull);
         }
 
         @Override

@@ -89,11 +89,10 @@ class ReplicaFaultsIT {
         assertThat(writer.store().state()).isInstanceOf(Store.State.Failed.class);
 
         eventually()
-                .until(
-                        () -> {
-                            host.restartFailed();
-                            return host.fault(group.id) == null;
-                        });
+                .until(() -> {
+                    host.restartFailed();
+                    return host.fault(group.id) == null;
+                });
         assertThat(put(group.writer(a), "again", 1)).isEqualTo("committed");
     }
 
@@ -106,23 +105,21 @@ class ReplicaFaultsIT {
         Path files = group.store(b).resolve("db");
         Path away = Files.move(files, directory.resolve("away"));
 
-        assertThatThrownBy(
-                        () ->
-                                group.replica(b)
-                                        .machine()
-                                        .database()
-                                        .checkpoint(directory.resolve("flushed")))
+        assertThatThrownBy(() ->
+                        group.replica(b)
+                                .machine()
+                                .database()
+                                .checkpoint(directory.resolve("flushed")))
                 .isInstanceOf(StoreException.class);
         Files.move(away, files);
 
         eventually().until(() -> host.fault(group.id) != null);
         assertThat(host.fault(group.id).reason()).startsWith("cannot write its database");
         eventually()
-                .until(
-                        () -> {
-                            host.restartFailed();
-                            return host.fault(group.id) == null;
-                        });
+                .until(() -> {
+                    host.restartFailed();
+                    return host.fault(group.id) == null;
+                });
         assertThat(put(group.writer(b), "after", 1)).isEqualTo("committed");
     }
 
@@ -141,18 +138,17 @@ class ReplicaFaultsIT {
         Replica replica = group.replica(b);
         group.awaitApplied(b);
         FutureTask<?> closing =
-                new FutureTask<>(
-                        () -> {
-                            switch (cause) {
-                                case "fault" -> {
-                                    replica.machine().notifyLogFailed(new IOException(), null);
-                                    host.restartFailed();
-                                }
-                                case "removal" -> host.stop(group.id);
-                                default -> group.stop(b);
-                            }
-                            return null;
-                        });
+                new FutureTask<>(() -> {
+                    switch (cause) {
+                        case "fault" -> {
+                            replica.machine().notifyLogFailed(new IOException(), null);
+                            host.restartFailed();
+                        }
+                        case "removal" -> host.stop(group.id);
+                        default -> group.stop(b);
+                    }
+                    return null;
+                });
 
         // A snapshot waits for this lock, on the thread that applies the log.
         synchronized (replica.machine()) {
@@ -179,11 +175,10 @@ class ReplicaFaultsIT {
 
     private static void awaitThreadIn(String method) {
         eventually()
-                .until(
-                        () ->
-                                Thread.getAllStackTraces().values().stream()
-                                        .flatMap(Arrays::stream)
-                                        .anyMatch(frame -> frame.getMethodName().equals(method)));
+                .until(() ->
+                        Thread.getAllStackTraces().values().stream()
+                                .flatMap(Arrays::stream)
+                                .anyMatch(frame -> frame.getMethodName().equals(method)));
     }
 
     /** A directory in the place of a temporary file stands for a disk with no room for one. */
@@ -210,11 +205,10 @@ class ReplicaFaultsIT {
         DurableFiles.delete(current.resolve("raft-meta.tmp"));
         DurableFiles.delete(current.resolve("raft-meta.conf.tmp"));
         eventually()
-                .until(
-                        () -> {
-                            host.restartFailed();
-                            return host.fault(group.id) == null;
-                        });
+                .until(() -> {
+                    host.restartFailed();
+                    return host.fault(group.id) == null;
+                });
         assertThat(put(group.writer(b), "after", 1)).isEqualTo("committed");
         assertThat(group.replica(b).configuration().voters()).hasSize(3);
         assertThat(current.resolve("raft-meta.conf")).isNotEmptyFile();

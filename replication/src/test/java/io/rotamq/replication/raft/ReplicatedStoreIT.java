@@ -83,10 +83,9 @@ class ReplicatedStoreIT {
         group.elect(a);
         assertThat(pending.join()).isEqualTo("committed");
         eventually()
-                .until(
-                        () ->
-                                writer.refresh()
-                                        && writer.store().state() instanceof Store.State.Accepting);
+                .until(() ->
+                        writer.refresh()
+                                && writer.store().state() instanceof Store.State.Accepting);
     }
 
     @Test
@@ -205,11 +204,10 @@ class ReplicatedStoreIT {
         group.start(a, 0);
 
         eventually()
-                .until(
-                        () -> {
-                            group.host(b).restartFailed(); // Ratis closes it at each timeout
-                            return group.replica(a).isLeader();
-                        });
+                .until(() -> {
+                    group.host(b).restartFailed(); // Ratis closes it at each timeout
+                    return group.replica(a).isLeader();
+                });
         assertThat(put(group.writer(a), "after", new byte[1]).join()).isEqualTo("committed");
     }
 

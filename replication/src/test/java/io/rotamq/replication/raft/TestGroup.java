@@ -109,11 +109,10 @@ final class TestGroup implements AutoCloseable {
 
     Replica elect(String peer) {
         eventually()
-                .until(
-                        () ->
-                                replica(peer).isLeader()
-                                        || (leader().transferLeadership(peer).join()
-                                                && replica(peer).isLeader()));
+                .until(() ->
+                        replica(peer).isLeader()
+                                || (leader().transferLeadership(peer).join()
+                                        && replica(peer).isLeader()));
         return replica(peer);
     }
 

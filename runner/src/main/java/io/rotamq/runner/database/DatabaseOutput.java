@@ -69,13 +69,12 @@ final class DatabaseOutput implements Output, BatchWriter.Database {
 
     @Override
     public @Nullable String probe() throws InterruptedException {
-        return interruptibly(
-                () -> {
-                    String problem = problem();
-                    return problem != null || checkpointName == null || !qualifiedName.isEmpty()
-                            ? problem
-                            : createTables();
-                });
+        return interruptibly(() -> {
+            String problem = problem();
+            return problem != null || checkpointName == null || !qualifiedName.isEmpty()
+                    ? problem
+                    : createTables();
+        });
     }
 
     @Override
@@ -124,10 +123,8 @@ final class DatabaseOutput implements Output, BatchWriter.Database {
             statement.parameters().stream()
                     .filter(unknown::contains)
                     .distinct()
-                    .forEach(
-                            each ->
-                                    log.accept(
-                                            each.label() + " is NULL: the group is not durable"));
+                    .forEach(each ->
+                            log.accept(each.label() + " is NULL: the group is not durable"));
         }
         if (checkpointName == null) {
             writer = this::applyWithoutCheckpoint;
@@ -153,11 +150,8 @@ final class DatabaseOutput implements Output, BatchWriter.Database {
         store.transact(transaction -> trial.run(transaction, batch));
         return batch.stream()
                 .map(trial.failures::get)
-                .map(
-                        failure ->
-                                failure == null
-                                        ? Outcome.DONE
-                                        : new Outcome.Dead(failure.message()))
+                .map(failure ->
+                        failure == null ? Outcome.DONE : new Outcome.Dead(failure.message()))
                 .toList();
     }
 

@@ -109,14 +109,10 @@ final class FormerStreams {
                 checkpoints
                         .furthest(store, source, Long.MAX_VALUE)
                         // The database may end under an earlier id.
-                        .or(
-                                () ->
-                                        Optional.ofNullable(checkpoints.shared(source, CHECKED))
-                                                .flatMap(
-                                                        key ->
-                                                                store.furthest(
-                                                                        key.generation(),
-                                                                        Long.MAX_VALUE)))
+                        .or(() ->
+                                Optional.ofNullable(checkpoints.shared(source, CHECKED))
+                                        .flatMap(key ->
+                                                store.furthest(key.generation(), Long.MAX_VALUE)))
                         .orElse(null);
         if (furthest != null && furthest.next() > last.offset()) {
             return;

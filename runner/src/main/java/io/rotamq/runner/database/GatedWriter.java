@@ -124,11 +124,10 @@ final class GatedWriter implements Writer {
         String device = job.position().device();
         Stream<DeviceKey> later =
                 Checkpoints.later(job).stream()
-                        .flatMap(
-                                id ->
-                                        Stream.concat(
-                                                Stream.of(checkpoints.own(id, device)),
-                                                Stream.ofNullable(checkpoints.shared(id, device))));
+                        .flatMap(id ->
+                                Stream.concat(
+                                        Stream.of(checkpoints.own(id, device)),
+                                        Stream.ofNullable(checkpoints.shared(id, device))));
         return Stream.concat(Stream.of(job.position().key(), job.original().key()), later);
     }
 
@@ -195,15 +194,13 @@ final class GatedWriter implements Writer {
             }
         }
         Map<DeviceKey, String> reasons = new HashMap<>();
-        offsets.forEach(
-                (device, range) -> {
-                    for (Checkpoint job :
-                            store.checkpoints(device, range.getMin(), range.getMax())) {
-                        if (JobCheckpoints.isRefused(job)) {
-                            reasons.put(job.key(), JobCheckpoints.reason(job));
-                        }
-                    }
-                });
+        offsets.forEach((device, range) -> {
+            for (Checkpoint job : store.checkpoints(device, range.getMin(), range.getMax())) {
+                if (JobCheckpoints.isRefused(job)) {
+                    reasons.put(job.key(), JobCheckpoints.reason(job));
+                }
+            }
+        });
         return reasons;
     }
 }

@@ -43,10 +43,9 @@ final class ResumeCommand extends AbstractStoreCommand {
         }
         Gate<?> gate =
                 Gate.ordered(store, unknown -> OptionalLong.empty())
-                        .build(
-                                (event, tx) -> {
-                                    throw new IllegalStateException("only workers apply records");
-                                });
+                        .build((event, tx) -> {
+                            throw new IllegalStateException("only workers apply records");
+                        });
         long from = next != null ? next : stopped.next();
         long firstParked = firstParked(store, key);
         if (next != null) {
@@ -79,11 +78,10 @@ final class ResumeCommand extends AbstractStoreCommand {
     private Checkpoint find(JdbcStore store) {
         List<Checkpoint> known =
                 store.checkpoints(device).stream()
-                        .filter(
-                                c ->
-                                        generation == null
-                                                ? c.key().generation() >= 0
-                                                : c.key().generation() == generation)
+                        .filter(c ->
+                                generation == null
+                                        ? c.key().generation() >= 0
+                                        : c.key().generation() == generation)
                         .toList();
         if (known.isEmpty()) {
             throw new IllegalArgumentException(

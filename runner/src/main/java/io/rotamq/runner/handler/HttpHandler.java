@@ -209,17 +209,16 @@ public final class HttpHandler implements JobHandler {
                             Math.max(HttpOutcomes.QUOTED_BYTES, job.maxOutputBytes() + 1))
                     .whenCompleteAsync(
                             (answer, failure) ->
-                                    guarded(
-                                            () -> {
-                                                if (outcome.isDone()) {
-                                                    return;
-                                                }
-                                                if (failure == null) {
-                                                    answered(connection, answer);
-                                                } else {
-                                                    onNoAnswer.accept(noAnswer(failure));
-                                                }
-                                            }),
+                                    guarded(() -> {
+                                        if (outcome.isDone()) {
+                                            return;
+                                        }
+                                        if (failure == null) {
+                                            answered(connection, answer);
+                                        } else {
+                                            onNoAnswer.accept(noAnswer(failure));
+                                        }
+                                    }),
                             loop);
         }
 

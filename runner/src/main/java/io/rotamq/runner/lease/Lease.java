@@ -236,12 +236,11 @@ public final class Lease {
         StringBuilder text = new StringBuilder("heartbeat ").append(++sent);
         text.append(leaving ? "\nleaving" : "");
         boolean claims = sentAt.isEmpty();
-        holder.listRunning(
-                (job, stopping) -> {
-                    if (stopping || claims) {
-                        text.append(stopping ? "\nstopping " : "\nrunning ").append(job);
-                    }
-                });
+        holder.listRunning((job, stopping) -> {
+            if (stopping || claims) {
+                text.append(stopping ? "\nstopping " : "\nrunning ").append(job);
+            }
+        });
         // The broker would close the connection for a larger packet.
         int room = Math.max(link.maxPacketBytes() - ENVELOPE_BYTES, ENVELOPE_BYTES);
         if (text.length() > room) {

@@ -114,11 +114,10 @@ public final class MetricsServer implements AutoCloseable {
         Future<?> limit =
                 channel.eventLoop().schedule(() -> channel.close(), CONNECTION_SECONDS, SECONDS);
         channel.closeFuture()
-                .addListener(
-                        _ -> {
-                            limit.cancel(false);
-                            connections.remove(channel);
-                        });
+                .addListener(_ -> {
+                    limit.cancel(false);
+                    connections.remove(channel);
+                });
         // The codec's defaults allow 4 KiB for the request line, and 8 KiB for the headers.
         channel.pipeline().addLast(new HttpServerCodec(), new Exchange());
     }

@@ -36,10 +36,8 @@ final class PasswordFile {
 
     private static boolean matches(List<String> fields, List<String> wanted) {
         return IntStream.range(0, wanted.size())
-                .allMatch(
-                        i ->
-                                fields.get(i).equals("*")
-                                        || unescape(fields.get(i)).equals(wanted.get(i)));
+                .allMatch(i ->
+                        fields.get(i).equals("*") || unescape(fields.get(i)).equals(wanted.get(i)));
     }
 
     /** Still escaped, so that an escaped asterisk is no wildcard. */

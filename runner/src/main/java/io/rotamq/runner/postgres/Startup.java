@@ -34,13 +34,12 @@ final class Startup {
     private final Map<String, String> settings = new LinkedHashMap<>();
 
     Startup(Environment environment) {
-        VARIABLES.forEach(
-                (variable, setting) -> {
-                    String value = environment.variable(variable);
-                    if (value != null && !value.equalsIgnoreCase("default")) {
-                        settings.put(setting, value);
-                    }
-                });
+        VARIABLES.forEach((variable, setting) -> {
+            String value = environment.variable(variable);
+            if (value != null && !value.equalsIgnoreCase("default")) {
+                settings.put(setting, value);
+            }
+        });
     }
 
     /** Holds the first message back until it is flushed, and passes on all that follows. */

@@ -58,13 +58,10 @@ final class Tls {
         return IntStream.range(0, VERSIONS.size())
                 .filter(i -> VERSIONS.get(i).equalsIgnoreCase(wanted))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        "the database's %s must be one of %s"
-                                                .formatted(
-                                                        keyword.key(),
-                                                        String.join(", ", VERSIONS))));
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "the database's %s must be one of %s"
+                                        .formatted(keyword.key(), String.join(", ", VERSIONS))));
     }
 
     boolean isRequired() {

@@ -44,10 +44,9 @@ final class CaughtUpHandler implements Responder {
         // The node also works through its peers' members, but the next restart needs its vote.
         if (membership.supervisedEtcd().stream()
                 .flatMap(etcd -> etcd.members().stream())
-                .anyMatch(
-                        member ->
-                                member.peer().name().equals(membership.node())
-                                        && member.state() != SupervisorStatus.State.SERVING)) {
+                .anyMatch(member ->
+                        member.peer().name().equals(membership.node())
+                                && member.state() != SupervisorStatus.State.SERVING)) {
             behind.add("etcd");
         }
         return behind;

@@ -42,12 +42,10 @@ final class OpenApiDocument {
             ObjectNode merged = read("/openapi/base.yaml");
             Map<String, Map<String, Object>> declared = new TreeMap<>(OptionHelp.schemas());
             declared.putAll(StreamOptionViews.schemas());
-            declared.forEach(
-                    (name, properties) ->
-                            merge(
-                                    merged.withObject(
-                                            "/components/schemas/" + name + "/properties"),
-                                    ApiJson.MAPPER.valueToTree(properties)));
+            declared.forEach((name, properties) ->
+                    merge(
+                            merged.withObject("/components/schemas/" + name + "/properties"),
+                            ApiJson.MAPPER.valueToTree(properties)));
             for (ApiModule module : modules) {
                 String part = module.openApi();
                 if (part != null) {
@@ -69,11 +67,8 @@ final class OpenApiDocument {
         JsonNode all = json();
         return Stream.of(all.path("paths").path(route.path()), operation(all, route))
                 .flatMap(each -> each.path("parameters").valueStream())
-                .map(
-                        each ->
-                                each.has("$ref")
-                                        ? all.at(each.path("$ref").asString().substring(1))
-                                        : each)
+                .map(each ->
+                        each.has("$ref") ? all.at(each.path("$ref").asString().substring(1)) : each)
                 .filter(each -> each.path("in").asString("").equals("query"))
                 .map(each -> each.path("name").asString())
                 .toList();
@@ -133,16 +128,15 @@ final class OpenApiDocument {
                 .put("$ref", "#/components/responses/Problem");
         VARIABLE.matcher(route.path())
                 .results()
-                .forEach(
-                        variable ->
-                                operation
-                                        .withArrayProperty("parameters")
-                                        .addObject()
-                                        .put("name", variable.group(1))
-                                        .put("in", "path")
-                                        .put("required", true)
-                                        .putObject("schema")
-                                        .put("type", "string"));
+                .forEach(variable ->
+                        operation
+                                .withArrayProperty("parameters")
+                                .addObject()
+                                .put("name", variable.group(1))
+                                .put("in", "path")
+                                .put("required", true)
+                                .putObject("schema")
+                                .put("type", "string"));
     }
 
     private static void merge(ObjectNode into, JsonNode part) {

@@ -149,15 +149,14 @@ public final class BrokerState {
 
     private static Map<String, Object> fields(JsonNode view, Stream<String> keys) {
         Map<String, Object> fields = new HashMap<>();
-        keys.forEach(
-                key -> {
-                    JsonNode value = view.at("/" + key.replace('.', '/'));
-                    if (value.isArray()) {
-                        fields.put(key, value.valueStream().map(JsonNode::asString).toList());
-                    } else if (value.isValueNode() && !value.isNull()) {
-                        fields.put(key, value.asString());
-                    }
-                });
+        keys.forEach(key -> {
+            JsonNode value = view.at("/" + key.replace('.', '/'));
+            if (value.isArray()) {
+                fields.put(key, value.valueStream().map(JsonNode::asString).toList());
+            } else if (value.isValueNode() && !value.isNull()) {
+                fields.put(key, value.asString());
+            }
+        });
         return fields;
     }
 

@@ -54,13 +54,8 @@ record Change(
     static List<String> lines(
             Map<String, ?> present, Map<String, ? extends @Nullable Object> differences) {
         return differences.keySet().stream()
-                .map(
-                        key ->
-                                key
-                                        + ": "
-                                        + shown(present.get(key))
-                                        + " -> "
-                                        + shown(differences.get(key)))
+                .map(key ->
+                        key + ": " + shown(present.get(key)) + " -> " + shown(differences.get(key)))
                 .toList();
     }
 

@@ -70,35 +70,28 @@ final class EarlierJobsAccess {
         // Its rule is moved together with the group.
         Optional<Client> moved =
                 after.allowed(next).stream()
-                        .filter(
-                                each ->
-                                        before.allows(each, earlier)
-                                                && !after.allows(each, earlier))
+                        .filter(each ->
+                                before.allows(each, earlier) && !after.allows(each, earlier))
                         .findFirst();
         boolean stopsWorkers =
                 after.allowed(earlier).isEmpty() && !before.allowed(earlier).isEmpty();
-        return moved.or(
-                        () ->
-                                group.hasWorkers() && !stopsWorkers
-                                        ? Optional.empty()
-                                        : after.lacking(next, earlier))
-                .or(
-                        () ->
-                                stopsWorkers
-                                        ? before.allowed(earlier).stream().findFirst()
-                                        : Optional.empty());
+        return moved.or(() ->
+                        group.hasWorkers() && !stopsWorkers
+                                ? Optional.empty()
+                                : after.lacking(next, earlier))
+                .or(() ->
+                        stopsWorkers
+                                ? before.allowed(earlier).stream().findFirst()
+                                : Optional.empty());
     }
 
     /** The opposite mistake, which can be mended at leisure: the later jobs wait. */
     Optional<String> warning(SubscriptionFilter present, SubscriptionFilter next) {
         return after.lacking(present, next)
-                .map(
-                        worker ->
-                                "the access rules do not allow the new filter of group %s for %s; its workers need a rule such as %s"
-                                        .formatted(
-                                                next.shareName(),
-                                                worker.describe(),
-                                                rule(worker, next)));
+                .map(worker ->
+                        "the access rules do not allow the new filter of group %s for %s; its workers need a rule such as %s"
+                                .formatted(
+                                        next.shareName(), worker.describe(), rule(worker, next)));
     }
 
     private static String rule(Client client, SubscriptionFilter group) {

@@ -108,10 +108,9 @@ record Export(BrokerState state, List<AclRule> acl) {
             Map<String, String> given, Map<String, String> options) {
         Map<String, String> plain = DeclaredGroup.defaults(given::containsKey);
         Map<String, String> defaults =
-                DeclaredGroup.defaults(
-                        key ->
-                                given.containsKey(key)
-                                        || !Objects.equals(options.get(key), plain.get(key)));
+                DeclaredGroup.defaults(key ->
+                        given.containsKey(key)
+                                || !Objects.equals(options.get(key), plain.get(key)));
         Map<String, String> fields = new LinkedHashMap<>(given);
         fields.putAll(options);
         fields.entrySet().removeAll(defaults.entrySet());

@@ -49,10 +49,9 @@ final class GroupPlanner {
             // Those that another entry has by their filter are out of the question.
             List<BrokerState.Group> candidates =
                     named.stream()
-                            .filter(
-                                    each ->
-                                            each.definition().group().equals(wanted.group())
-                                                    || !listed.contains(each.definition().group()))
+                            .filter(each ->
+                                    each.definition().group().equals(wanted.group())
+                                            || !listed.contains(each.definition().group()))
                             .toList();
             if (candidates.isEmpty()) {
                 missing.add(declared);

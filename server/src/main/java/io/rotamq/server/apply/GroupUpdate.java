@@ -195,11 +195,10 @@ final class GroupUpdate {
                 own
                         && isFree(reads)
                         && plan.readers(reads)
-                                .allMatch(
-                                        each ->
-                                                each.equals(group.present())
-                                                        || (each.unfinished() == 0
-                                                                && !staysIn(each, reads)));
+                                .allMatch(each ->
+                                        each.equals(group.present())
+                                                || (each.unfinished() == 0
+                                                        && !staysIn(each, reads)));
         if (ownGate) {
             return differences(group, true, false);
         }

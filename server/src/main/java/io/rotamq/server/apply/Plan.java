@@ -303,11 +303,10 @@ final class Plan {
                         ? "deleting "
                         : lowering.contains(change) ? "the lower limits of " : "changing ";
         lose(cause + change.subject() + " would remove " + what);
-        changes.replaceAll(
-                each ->
-                        each.requests().equals(change.requests())
-                                ? each.withDetail("gives up " + what)
-                                : each);
+        changes.replaceAll(each ->
+                each.requests().equals(change.requests())
+                        ? each.withDetail("gives up " + what)
+                        : each);
     }
 
     /** The broker has not tried the requests, so any lower limit may remove unfinished jobs. */

@@ -33,29 +33,27 @@ record Cut(List<Part> parts, Set<String> known, List<String> warnings) {
      */
     static Cut of(Map<String, Report> reports, List<String> silent, String preferred) {
         Map<String, List<Host>> byStore = new TreeMap<>();
-        reports.forEach(
-                (node, report) -> {
-                    for (StoreState store : report.stores()) {
-                        byStore.computeIfAbsent(store.name(), _ -> new ArrayList<>())
-                                .add(new Host(node, store));
-                    }
-                });
+        reports.forEach((node, report) -> {
+            for (StoreState store : report.stores()) {
+                byStore.computeIfAbsent(store.name(), _ -> new ArrayList<>())
+                        .add(new Host(node, store));
+            }
+        });
         List<Part> parts = new ArrayList<>();
         List<String> missing = new ArrayList<>();
         List<String> unsure = new ArrayList<>();
-        byStore.forEach(
-                (name, all) -> {
-                    List<Host> hosts = hostsAmong(all);
-                    if (hosts.isEmpty()) {
-                        missing.add(name);
-                        return;
-                    }
-                    boolean current = isCurrent(hosts);
-                    parts.add(part(hosts, current ? preferred : ""));
-                    if (!current) {
-                        unsure.add(name);
-                    }
-                });
+        byStore.forEach((name, all) -> {
+            List<Host> hosts = hostsAmong(all);
+            if (hosts.isEmpty()) {
+                missing.add(name);
+                return;
+            }
+            boolean current = isCurrent(hosts);
+            parts.add(part(hosts, current ? preferred : ""));
+            if (!current) {
+                unsure.add(name);
+            }
+        });
         if (byStore.values().stream()
                 .flatMap(List::stream)
                 .anyMatch(host -> !host.state().isReplicated())) {
@@ -82,13 +80,11 @@ record Cut(List<Part> parts, Set<String> known, List<String> warnings) {
         return states.stream()
                 .filter(leader -> leader.leads() && !leader.seeding())
                 .filter(leader -> 2 * states.size() > leader.voters())
-                .anyMatch(
-                        leader ->
-                                states.stream()
-                                        .allMatch(
-                                                each ->
-                                                        each.group().equals(leader.group())
-                                                                && each.term() <= leader.term()));
+                .anyMatch(leader ->
+                        states.stream()
+                                .allMatch(each ->
+                                        each.group().equals(leader.group())
+                                                && each.term() <= leader.term()));
     }
 
     private static Part part(List<Host> hosts, String preferred) {
@@ -100,10 +96,8 @@ record Cut(List<Part> parts, Set<String> known, List<String> warnings) {
         boolean inSync =
                 hosts.stream()
                         .filter(host -> host.node().equals(preferred))
-                        .anyMatch(
-                                host ->
-                                        store.position() - host.state().position()
-                                                <= Replica.IN_SYNC_LAG);
+                        .anyMatch(host ->
+                                store.position() - host.state().position() <= Replica.IN_SYNC_LAG);
         return new Part(store.name(), store.position(), inSync ? preferred : ahead.node());
     }
 

@@ -72,15 +72,14 @@ final class Participant {
 
     private void endWhenIdle(Attempt attempt) {
         CompletableFuture.delayedExecutor(IDLE.toSeconds(), TimeUnit.SECONDS)
-                .execute(
-                        () -> {
-                            Snapshot snapshot = snapshots.get(attempt.id());
-                            if (snapshot != null && snapshot.clearUsed()) {
-                                endWhenIdle(attempt);
-                            } else {
-                                end(attempt);
-                            }
-                        });
+                .execute(() -> {
+                    Snapshot snapshot = snapshots.get(attempt.id());
+                    if (snapshot != null && snapshot.clearUsed()) {
+                        endWhenIdle(attempt);
+                    } else {
+                        end(attempt);
+                    }
+                });
     }
 
     Copied copy(Copy request) {

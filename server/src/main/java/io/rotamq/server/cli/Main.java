@@ -139,17 +139,12 @@ public final class Main implements Callable<Integer> {
         commandLine.setOut(context.out());
         commandLine.setErr(context.err());
         commandLine.setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF));
-        commandLine.setParameterExceptionHandler(
-                (error, args) -> {
-                    String command = error.getCommandLine().getCommandSpec().qualifiedName();
-                    context.printError(
-                            error.getMessage()
-                                    + suggestion(error)
-                                    + " (see "
-                                    + command
-                                    + " --help)");
-                    return ExitStatus.USAGE;
-                });
+        commandLine.setParameterExceptionHandler((error, args) -> {
+            String command = error.getCommandLine().getCommandSpec().qualifiedName();
+            context.printError(
+                    error.getMessage() + suggestion(error) + " (see " + command + " --help)");
+            return ExitStatus.USAGE;
+        });
         return commandLine.execute(arguments);
     }
 

@@ -15,15 +15,14 @@ interface StopSignal {
     /** From now on a stop signal runs the action, and the command gets that much longer to end. */
     default void onStop(Duration needed, Runnable action) {
         arm();
-        Thread.startVirtualThread(
-                () -> {
-                    try {
-                        await();
-                        action.run();
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                });
+        Thread.startVirtualThread(() -> {
+            try {
+                await();
+                action.run();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
     }
 
     /** From now on SIGHUP runs the action instead of ending the process. */

@@ -106,12 +106,11 @@ final class ClientSteps {
     }
 
     private static Stream<String> offlineSubscribers(Installation node) {
-        return node.sessions(
-                session ->
-                        hasDefaultQueues(node)
-                                && session.isOffline()
-                                && session.subscriptions().stream()
-                                        .anyMatch(SubscriptionRecord::queuesNonShared));
+        return node.sessions(session ->
+                hasDefaultQueues(node)
+                        && session.isOffline()
+                        && session.subscriptions().stream()
+                                .anyMatch(SubscriptionRecord::queuesNonShared));
     }
 
     /** Whoever wrote a limit without a policy got the dropping of the oldest jobs. */

@@ -43,10 +43,9 @@ final class ClusterChecks {
         }
         silent.stream()
                 .filter(node -> down.stream().noneMatch(each -> each.node().equals(node)))
-                .map(
-                        node ->
-                                Finding.warning("nodes", "was not checked: it is busy", "try again")
-                                        .on(node))
+                .map(node ->
+                        Finding.warning("nodes", "was not checked: it is busy", "try again")
+                                .on(node))
                 .forEach(findings::add);
         return findings;
     }
@@ -58,19 +57,18 @@ final class ClusterChecks {
      */
     static List<Finding> clocks(Map<String, Long> clocks, long asked, long answered, String local) {
         List<Finding> findings = new ArrayList<>();
-        clocks.forEach(
-                (node, time) -> {
-                    long skew = time - Math.clamp(time, asked, Math.max(asked, answered));
-                    if (Math.abs(skew) > MAX_SKEW_MILLIS) {
-                        String text =
-                                "its clock is at least %d s %s that of %s"
-                                        .formatted(
-                                                Math.abs(skew) / 1000,
-                                                skew > 0 ? "ahead of" : "behind",
-                                                local);
-                        findings.add(Finding.warning("clocks", text, SYNCHRONISE).on(node));
-                    }
-                });
+        clocks.forEach((node, time) -> {
+            long skew = time - Math.clamp(time, asked, Math.max(asked, answered));
+            if (Math.abs(skew) > MAX_SKEW_MILLIS) {
+                String text =
+                        "its clock is at least %d s %s that of %s"
+                                .formatted(
+                                        Math.abs(skew) / 1000,
+                                        skew > 0 ? "ahead of" : "behind",
+                                        local);
+                findings.add(Finding.warning("clocks", text, SYNCHRONISE).on(node));
+            }
+        });
         String precision = Math.ceilDiv(MAX_SKEW_MILLIS + answered - asked, 1000) + " s";
         return findings.isEmpty()
                 ? List.of(Finding.ok("clocks", "the clocks agree to within " + precision))

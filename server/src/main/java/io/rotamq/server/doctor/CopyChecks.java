@@ -14,10 +14,9 @@ final class CopyChecks {
             return List.of(Finding.ok(CHECK, agreement(check)));
         }
         return check.problems().stream()
-                .map(
-                        each ->
-                                Finding.warning(CHECK, clause(each.text()), clause(each.fix()))
-                                        .on(each.node()))
+                .map(each ->
+                        Finding.warning(CHECK, clause(each.text()), clause(each.fix()))
+                                .on(each.node()))
                 .toList();
     }
 

@@ -45,13 +45,12 @@ final class GroupSteps {
                                     A job that keeps failing now becomes a dead letter after 24
                                     hours. To retry it without end, set `retry-for` to `forever`
                                     """)
-                            .shownBy(
-                                    node ->
-                                            withDefault(
-                                                    node,
-                                                    GroupSteps::hasNoRetryOptions,
-                                                    "max-attempts",
-                                                    "retry-for")),
+                            .shownBy(node ->
+                                    withDefault(
+                                            node,
+                                            GroupSteps::hasNoRetryOptions,
+                                            "max-attempts",
+                                            "retry-for")),
                     step(
                                     "unmatched-keys",
                                     "Count on a durable group to drop the keys that no worker's key"
@@ -136,12 +135,11 @@ final class GroupSteps {
     }
 
     private static Stream<String> workersWithKeyFilters(Installation node) {
-        return node.sessionsWith(
-                each ->
-                        !each.keys().isEmpty()
-                                && node.storedGroups()
-                                        .filter(GroupSteps::skipsKeys)
-                                        .anyMatch(group -> group.group().equals(each.filter())));
+        return node.sessionsWith(each ->
+                !each.keys().isEmpty()
+                        && node.storedGroups()
+                                .filter(GroupSteps::skipsKeys)
+                                .anyMatch(group -> group.group().equals(each.filter())));
     }
 
     /** The file's groups that write none of the keys, and the other ones with the old default. */

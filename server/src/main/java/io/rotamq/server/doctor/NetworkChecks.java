@@ -38,19 +38,16 @@ final class NetworkChecks {
         List<ServerSocket> bound = new ArrayList<>();
         List<String> free = new ArrayList<>();
         listeners(configuration)
-                .forEach(
-                        (setting, listener) -> {
-                            try {
-                                bound.add(new ServerSocket());
-                                bound.getLast()
-                                        .bind(
-                                                new InetSocketAddress(
-                                                        listener.host(), listener.port()));
-                                free.add(String.valueOf(listener.port()));
-                            } catch (IOException e) {
-                                report.accept(cannotListen(setting, listener, e));
-                            }
-                        });
+                .forEach((setting, listener) -> {
+                    try {
+                        bound.add(new ServerSocket());
+                        bound.getLast()
+                                .bind(new InetSocketAddress(listener.host(), listener.port()));
+                        free.add(String.valueOf(listener.port()));
+                    } catch (IOException e) {
+                        report.accept(cannotListen(setting, listener, e));
+                    }
+                });
         for (ServerSocket socket : bound) {
             try {
                 socket.close();
@@ -99,11 +96,10 @@ final class NetworkChecks {
         for (Peer self : cluster.peers().find(cluster.node()).stream().toList()) {
             etcdPorts(cluster)
                     .map(self::port)
-                    .forEach(
-                            port ->
-                                    all.put(
-                                            "port " + port + " of cluster.peers",
-                                            new Listener(true, host, port)));
+                    .forEach(port ->
+                            all.put(
+                                    "port " + port + " of cluster.peers",
+                                    new Listener(true, host, port)));
         }
         all.values().removeIf(each -> !each.enabled() || each.port() == 0);
         return all;

@@ -121,10 +121,8 @@ final class ScriptSteps {
 
     private static Stream<String> coldTier(WrittenSettings settings) {
         return Stream.of("storage.cold.directory", "storage.cold.s3.bucket")
-                .filter(
-                        key ->
-                                settings.hasAny(key)
-                                        && !settings.isWritten("storage.cold.delete-delay"))
+                .filter(key ->
+                        settings.hasAny(key) && !settings.isWritten("storage.cold.delete-delay"))
                 .map(settings::describe);
     }
 }

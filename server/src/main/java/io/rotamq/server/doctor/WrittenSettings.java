@@ -74,10 +74,9 @@ final class WrittenSettings {
         this.assigned = assigned;
         Map<Setting<?>, RawValue> valid = new HashMap<>(assigned);
         valid.entrySet()
-                .removeIf(
-                        each ->
-                                each.getValue() instanceof RawValue.Scalar scalar
-                                        && !accepts(each.getKey(), scalar.text()));
+                .removeIf(each ->
+                        each.getValue() instanceof RawValue.Scalar scalar
+                                && !accepts(each.getKey(), scalar.text()));
         this.values = ImpliedSettings.add(Values.of(valid), Settings.SCHEMA, ThisHost::read);
     }
 

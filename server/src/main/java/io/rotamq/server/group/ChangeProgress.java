@@ -125,11 +125,9 @@ record ChangeProgress(
         }
         return access.get()
                 .lacking(new SubscriptionFilter(name.share(), change.filter()), name.subscription())
-                .map(
-                        worker ->
-                                ". The access rules allow only the new filter for %s; until the change has ended, workers also need: rotamq acl add %s%s"
-                                        .formatted(
-                                                worker.describe(), name.argument(), flags(worker)))
+                .map(worker ->
+                        ". The access rules allow only the new filter for %s; until the change has ended, workers also need: rotamq acl add %s%s"
+                                .formatted(worker.describe(), name.argument(), flags(worker)))
                 .orElse("");
     }
 

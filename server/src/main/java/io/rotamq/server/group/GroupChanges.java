@@ -143,11 +143,8 @@ public record GroupChanges(GroupDirectory groups) {
                 groups.sharing()
                         .rules()
                         .runtime(share, filter)
-                        .filter(
-                                rule ->
-                                        rule.texts()
-                                                .keySet()
-                                                .equals(Set.of("share", "filter", PAUSED)))
+                        .filter(rule ->
+                                rule.texts().keySet().equals(Set.of("share", "filter", PAUSED)))
                         .isPresent();
         if (!paused && onlyPause && !name.toString().contains("*")) {
             rules().reset(share, filter);

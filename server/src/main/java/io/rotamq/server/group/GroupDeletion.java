@@ -133,10 +133,9 @@ final class GroupDeletion {
         for (GroupSnapshot.WorkerSnapshot worker : ownWorkers(local.groups().snapshot(name))) {
             String id = worker.clientId();
             Outcome outcome =
-                    Futures.call(
-                            then ->
-                                    admin.shard(admin.shardOf(id))
-                                            .unsubscribe(id, name.subscription(), then));
+                    Futures.call(then ->
+                            admin.shard(admin.shardOf(id))
+                                    .unsubscribe(id, name.subscription(), then));
             if (outcome != Outcome.NOT_FOUND) {
                 Refusals.check(outcome, Refusals.named("client", id));
                 ended++;

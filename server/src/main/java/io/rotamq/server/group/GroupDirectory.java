@@ -135,17 +135,14 @@ public final class GroupDirectory {
         Map<GroupName, Durable> groups = new HashMap<>();
         for (StreamDefinition stream : catalog.streams()) {
             stream.groups()
-                    .forEach(
-                            each ->
-                                    groups.put(
-                                            GroupName.of(each.group()), new Durable(stream, each)));
+                    .forEach(each ->
+                            groups.put(GroupName.of(each.group()), new Durable(stream, each)));
         }
         Map<GroupName, GroupName> current = new HashMap<>();
-        groups.forEach(
-                (name, group) ->
-                        group.definition()
-                                .otherNames()
-                                .forEach(other -> current.put(GroupName.of(other), name)));
+        groups.forEach((name, group) ->
+                group.definition()
+                        .otherNames()
+                        .forEach(other -> current.put(GroupName.of(other), name)));
         Index next = new Index(catalog, groups, current);
         index = next;
         return next;
@@ -194,13 +191,12 @@ public final class GroupDirectory {
     Set<GroupName> names(DeadLetterService.Counts letters) {
         Set<GroupName> names = active();
         letters.byGroup()
-                .forEach(
-                        (text, count) -> {
-                            SubscriptionFilter group = SubscriptionFilter.parse(text);
-                            if (count > 0 && group != null && group.isShared()) {
-                                names.add(GroupName.of(group));
-                            }
-                        });
+                .forEach((text, count) -> {
+                    SubscriptionFilter group = SubscriptionFilter.parse(text);
+                    if (count > 0 && group != null && group.isShared()) {
+                        names.add(GroupName.of(group));
+                    }
+                });
         return names;
     }
 
@@ -218,11 +214,8 @@ public final class GroupDirectory {
         Set<GroupName> all = names(streams.deadLetters().counts());
         List<GroupName> found =
                 all.stream()
-                        .filter(
-                                name ->
-                                        exact == null
-                                                ? name.share().equals(share)
-                                                : name.equals(exact))
+                        .filter(name ->
+                                exact == null ? name.share().equals(share) : name.equals(exact))
                         .toList();
         // A worker with a mistyped filter leaves a plain group, which must not hide the pool.
         List<GroupName> pools =

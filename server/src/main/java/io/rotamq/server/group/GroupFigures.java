@@ -61,10 +61,8 @@ record GroupFigures(
                         .orElse(null);
         Delays delays =
                 group.workers().stream()
-                        .map(
-                                worker ->
-                                        new Delays(
-                                                0, worker.work().silentMillis(), worker.clientId()))
+                        .map(worker ->
+                                new Delays(0, worker.work().silentMillis(), worker.clientId()))
                         .reduce(new Delays(jobs.oldestQueuedMillis(), 0, null), Delays::plus);
         return new GroupFigures(
                 group.waiting().messages(),

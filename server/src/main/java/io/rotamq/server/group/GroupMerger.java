@@ -54,10 +54,8 @@ record GroupMerger(Answers<JsonNode> answers, String local) {
     double diskUsed(GroupName name) {
         return parts(answer -> answer.path(name.toString()).path("summary"))
                 .filter(part -> part.at("/disk/quota").asLong(0) > 0)
-                .mapToDouble(
-                        part ->
-                                part.at("/waiting/bytes").asDouble(0)
-                                        / part.at("/disk/quota").asDouble())
+                .mapToDouble(part ->
+                        part.at("/waiting/bytes").asDouble(0) / part.at("/disk/quota").asDouble())
                 .max()
                 .orElse(0);
     }
@@ -85,13 +83,10 @@ record GroupMerger(Answers<JsonNode> answers, String local) {
         ObjectNode view = own.deepCopy();
         COUNTS.stream()
                 .filter(view::has)
-                .forEach(
-                        count ->
-                                view.put(
-                                        count,
-                                        parts(select)
-                                                .mapToLong(part -> part.path(count).asLong(0))
-                                                .sum()));
+                .forEach(count ->
+                        view.put(
+                                count,
+                                parts(select).mapToLong(part -> part.path(count).asLong(0)).sum()));
         return Optional.of(view);
     }
 

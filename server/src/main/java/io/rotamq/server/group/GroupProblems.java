@@ -239,9 +239,8 @@ final class GroupProblems {
         return Optional.ofNullable(
                         groups.streams().deadLetters().streamOf(group.name().subscription()))
                 .flatMap(groups.streams().streams().catalog()::find)
-                .filter(
-                        stream ->
-                                stream.retention().maxAge() > 0 || stream.retention().limitsSize())
+                .filter(stream ->
+                        stream.retention().maxAge() > 0 || stream.retention().limitsSize())
                 .isPresent();
     }
 
@@ -312,28 +311,24 @@ final class GroupProblems {
         // A change of the filter copies a runtime rule, which stays for an undo.
         Stream<SharingRule> runtime =
                 rules.runtime().stream()
-                        .filter(
-                                rule ->
-                                        directory.durable(
-                                                        new GroupName(
-                                                                rule.share().pattern(),
-                                                                rule.filter().pattern()))
-                                                == null);
+                        .filter(rule ->
+                                directory.durable(
+                                                new GroupName(
+                                                        rule.share().pattern(),
+                                                        rule.filter().pattern()))
+                                        == null);
         return Stream.concat(runtime, rules.file().stream())
                 .filter(rule -> !rule.share().pattern().contains("*"))
-                .filter(
-                        rule ->
-                                byShare.getOrDefault(rule.share().pattern(), List.of()).stream()
-                                        .noneMatch(name -> rule.filter().matches(name.filter())))
+                .filter(rule ->
+                        byShare.getOrDefault(rule.share().pattern(), List.of()).stream()
+                                .noneMatch(name -> rule.filter().matches(name.filter())))
                 .limit(MAX_UNMATCHED_RULES)
-                .flatMap(
-                        rule -> {
-                            String suggestion =
-                                    GroupDirectory.suggestion(rule.share().pattern(), groups);
-                            return suggestion.isEmpty()
-                                    ? Stream.empty()
-                                    : Stream.of(unmatched(rule, suggestion));
-                        })
+                .flatMap(rule -> {
+                    String suggestion = GroupDirectory.suggestion(rule.share().pattern(), groups);
+                    return suggestion.isEmpty()
+                            ? Stream.empty()
+                            : Stream.of(unmatched(rule, suggestion));
+                })
                 .toList();
     }
 

@@ -92,13 +92,8 @@ final class GroupReport {
         ArrayNode listed = view.putArray("members");
         for (WorkerSnapshot worker : workers) {
             merger.worker(name, worker)
-                    .ifPresent(
-                            each ->
-                                    listed.add(
-                                            worker(
-                                                    each,
-                                                    group,
-                                                    jobsByWorker.get(worker.clientId()))));
+                    .ifPresent(each ->
+                            listed.add(worker(each, group, jobsByWorker.get(worker.clientId()))));
         }
         boolean inFile =
                 stream != null && groups.streams().isInFile(stream.name(), name.subscription());
@@ -154,9 +149,8 @@ final class GroupReport {
             GroupViews.counts(group.counts(DeliveryCounters.Counts.NONE)).forEach(view::put);
             ObjectNode dropped = view.withObjectProperty("dropped");
             group.durableDrops()
-                    .forEach(
-                            (reason, count) ->
-                                    dropped.put(reason, dropped.path(reason).asLong(0) + count));
+                    .forEach((reason, count) ->
+                            dropped.put(reason, dropped.path(reason).asLong(0) + count));
             view.put("rule", GroupState.DURABLE_RULE).putNull("next");
         }
         view.putObject("scale")

@@ -25,13 +25,12 @@ record LocalGroups(GroupDirectory groups, String nodeName) {
     JsonNode backlogs() {
         ObjectNode sizes = ApiJson.MAPPER.createObjectNode();
         groups.node()
-                .forEachGroup(
-                        group -> {
-                            int pending = group.pending();
-                            if (pending > 0) {
-                                sizes.put(GroupName.of(group).toString(), pending);
-                            }
-                        });
+                .forEachGroup(group -> {
+                    int pending = group.pending();
+                    if (pending > 0) {
+                        sizes.put(GroupName.of(group).toString(), pending);
+                    }
+                });
         return sizes;
     }
 
@@ -70,12 +69,11 @@ record LocalGroups(GroupDirectory groups, String nodeName) {
         Map<String, Long> backlogs =
                 selected.isEmpty() || group.pending() == 0
                         ? Map.of()
-                        : Futures.call(
-                                then ->
-                                        groups.node()
-                                                .admin()
-                                                .shard(group.owner())
-                                                .backlogs(group, selected, then));
+                        : Futures.call(then ->
+                                groups.node()
+                                        .admin()
+                                        .shard(group.owner())
+                                        .backlogs(group, selected, then));
         Map<String, Object> workers = new HashMap<>();
         for (GroupSnapshot.WorkerSnapshot worker : snapshot.workers()) {
             if (selected.contains(worker.clientId())) {

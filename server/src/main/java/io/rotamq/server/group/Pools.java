@@ -144,21 +144,18 @@ public record Pools(Streams streams, StreamService service) {
                 .map(GroupDefinition::group)
                 .filter(other -> !other.equals(group))
                 .findFirst()
-                .ifPresent(
-                        other ->
-                                warnings.add(
-                                        "%s reads stream %s too: a job that matches both groups is done once by each"
-                                                .formatted(other, stream.name())));
+                .ifPresent(other ->
+                        warnings.add(
+                                "%s reads stream %s too: a job that matches both groups is done once by each"
+                                        .formatted(other, stream.name())));
         return warnings;
     }
 
     private List<String> overlaps(StreamDefinition created) {
         List<String> others =
                 streams.catalog().streams().stream()
-                        .filter(
-                                each ->
-                                        !each.name().equals(created.name())
-                                                && each.overlaps(created))
+                        .filter(each ->
+                                !each.name().equals(created.name()) && each.overlaps(created))
                         .map(StreamDefinition::name)
                         .toList();
         return others.isEmpty()
@@ -303,11 +300,10 @@ public record Pools(Streams streams, StreamService service) {
 
     private StreamDefinition serving(SubscriptionFilter group) throws StreamException {
         return service.streamOf(group)
-                .orElseThrow(
-                        () ->
-                                StreamException.conflict(
-                                        group
-                                                + " is not durable; a plain group ends with the"
-                                                + " session of its last worker"));
+                .orElseThrow(() ->
+                        StreamException.conflict(
+                                group
+                                        + " is not durable; a plain group ends with the"
+                                        + " session of its last worker"));
     }
 }

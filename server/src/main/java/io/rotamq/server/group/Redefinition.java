@@ -201,14 +201,9 @@ final class Redefinition {
         if (!isChange()) {
             return List.of();
         }
-        BlockingCall.<Catalog>of(
-                then ->
-                        streams.changes()
-                                .begin(
-                                        group.group(),
-                                        wanted,
-                                        service.isInFile(stream.name()),
-                                        then));
+        BlockingCall.<Catalog>of(then ->
+                streams.changes()
+                        .begin(group.group(), wanted, service.isInFile(stream.name()), then));
         service.log(LOG)
                 .info(
                         "Changing {} to the filter {}, the key {} and {} partitions",
@@ -228,10 +223,8 @@ final class Redefinition {
                 .find(stream.name())
                 .flatMap(each -> each.group(group.id()))
                 .flatMap(each -> each.changes().reversed().stream().findFirst())
-                .filter(
-                        change ->
-                                waited.compareTo(change.isSealed() ? COMPLETION_WAIT : SEAL_WAIT)
-                                        < 0)
+                .filter(change ->
+                        waited.compareTo(change.isSealed() ? COMPLETION_WAIT : SEAL_WAIT) < 0)
                 .isPresent();
     }
 

@@ -193,13 +193,10 @@ public record SharingRoutes(GroupDirectory groups, GroupRoutes groupRoutes) impl
         List<String> warnings =
                 new RuntimeRules(groups)
                         .reset(share, filter)
-                        .orElseThrow(
-                                () ->
-                                        ApiException.notFound(
-                                                "no rule was set while running for share \"%s\" and filter \"%s\""
-                                                        .formatted(
-                                                                share.pattern(),
-                                                                filter.pattern())));
+                        .orElseThrow(() ->
+                                ApiException.notFound(
+                                        "no rule was set while running for share \"%s\" and filter \"%s\""
+                                                .formatted(share.pattern(), filter.pattern())));
         return answer(
                 share,
                 filter,

@@ -35,11 +35,8 @@ public record WorkerCommand(Configuration configuration, Supplier<SecuritySettin
                 configuration.cluster().peers().listed().stream()
                         .map(Peer::host)
                         .distinct()
-                        .map(
-                                host ->
-                                        (host.contains(":") ? "[" + host + "]" : host)
-                                                + ":"
-                                                + tls.port())
+                        .map(host ->
+                                (host.contains(":") ? "[" + host + "]" : host) + ":" + tls.port())
                         .collect(Collectors.joining(","));
         if (addresses.isEmpty()
                 || !tls.enabled()

@@ -422,11 +422,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             closing = true;
             // Later, because the core may be the caller and is not re-entrant.
             loop.executor()
-                    .execute(
-                            () -> {
-                                finishInput();
-                                closeBroken();
-                            });
+                    .execute(() -> {
+                        finishInput();
+                        closeBroken();
+                    });
         }
     }
 

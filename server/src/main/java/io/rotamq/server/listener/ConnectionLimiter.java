@@ -82,12 +82,11 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
         // Below TLS and WebSocket, which would wait for the peer.
         connection
                 .eventLoop()
-                .execute(
-                        () -> {
-                            connection.unsafe().close(connection.voidPromise());
-                            closing.decrementAndGet();
-                            resumeIfRoom();
-                        });
+                .execute(() -> {
+                    connection.unsafe().close(connection.voidPromise());
+                    closing.decrementAndGet();
+                    resumeIfRoom();
+                });
     }
 
     private void resumeIfRoom() {

@@ -228,13 +228,12 @@ final class PendingConnect implements AdmissionRequest.Holder {
     private void register(ShardLoop source, ShardLoop target, Connect received) {
         target.executor()
                 .register(channel)
-                .addListener(
-                        registered -> {
-                            if (registered.isSuccess()) {
-                                handler.moved(target, received);
-                            } else {
-                                source.executor().execute(reader::release);
-                            }
-                        });
+                .addListener(registered -> {
+                    if (registered.isSuccess()) {
+                        handler.moved(target, received);
+                    } else {
+                        source.executor().execute(reader::release);
+                    }
+                });
     }
 }

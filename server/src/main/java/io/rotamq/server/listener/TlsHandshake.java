@@ -113,16 +113,15 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter implements Admissi
     private void compute(Runnable task) {
         ShardLoop loop = handler.loop();
         tasks++;
-        contexts.compute(
-                () -> {
-                    try {
-                        if (channel.isActive()) {
-                            task.run();
-                        }
-                    } finally {
-                        loop.submit(this::computed); // behind the TLS handler's next step
-                    }
-                });
+        contexts.compute(() -> {
+            try {
+                if (channel.isActive()) {
+                    task.run();
+                }
+            } finally {
+                loop.submit(this::computed); // behind the TLS handler's next step
+            }
+        });
     }
 
     private void computed() {

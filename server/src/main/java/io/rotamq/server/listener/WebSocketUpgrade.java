@@ -89,14 +89,13 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpRequest
     private static HttpHeadersFactory fewHeaders() {
         DefaultHttpHeadersFactory usual = DefaultHttpHeadersFactory.headersFactory();
         AtomicInteger count = new AtomicInteger();
-        return usual.withNameValidator(
-                name -> {
-                    usual.getNameValidator().validateName(name);
-                    // Only once: the aggregator adds a header to the failed request.
-                    if (count.incrementAndGet() == MAX_HEADERS + 1) {
-                        throw new TooLongHttpHeaderException("too many headers");
-                    }
-                });
+        return usual.withNameValidator(name -> {
+            usual.getNameValidator().validateName(name);
+            // Only once: the aggregator adds a header to the failed request.
+            if (count.incrementAndGet() == MAX_HEADERS + 1) {
+                throw new TooLongHttpHeaderException("too many headers");
+            }
+        });
     }
 
     @Override

@@ -97,11 +97,10 @@ final class JwtLogin {
         if (lacksKey(token) && remote != null) {
             var _ =
                     remote.request()
-                            .whenComplete(
-                                    (_, _) -> {
-                                        adoptRemoteKeys();
-                                        again.run();
-                                    });
+                            .whenComplete((_, _) -> {
+                                adoptRemoteKeys();
+                                again.run();
+                            });
         } else {
             then.run();
         }

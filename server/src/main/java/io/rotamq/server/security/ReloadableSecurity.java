@@ -214,15 +214,13 @@ public final class ReloadableSecurity
         // The user may have been added or removed while this node was down or cut off.
         ConnectionInfo known = info.get();
         var _ =
-                caughtUp.thenAccept(
-                        mayJudge -> {
-                            if (!mayJudge) {
-                                then.accept(CATCHING_UP);
-                            } else if (!current.logins()
-                                    .begin(connect, () -> known, wanted, then)) {
-                                then.accept(null);
-                            }
-                        });
+                caughtUp.thenAccept(mayJudge -> {
+                    if (!mayJudge) {
+                        then.accept(CATCHING_UP);
+                    } else if (!current.logins().begin(connect, () -> known, wanted, then)) {
+                        then.accept(null);
+                    }
+                });
         return true;
     }
 

@@ -178,13 +178,12 @@ final class RevocationLists {
     /** An issuer without revocations is an entry too: without its list, its clients are refused. */
     private static Digest digest(Map<String, Set<BigInteger>> revoked) {
         List<List<String>> entries = new ArrayList<>();
-        revoked.forEach(
-                (issuer, serials) -> {
-                    serials.forEach(serial -> entries.add(List.of(issuer, serial.toString())));
-                    if (serials.isEmpty()) {
-                        entries.add(List.of(issuer));
-                    }
-                });
+        revoked.forEach((issuer, serials) -> {
+            serials.forEach(serial -> entries.add(List.of(issuer, serial.toString())));
+            if (serials.isEmpty()) {
+                entries.add(List.of(issuer));
+            }
+        });
         return Digest.ofSet(entries.stream());
     }
 }

@@ -119,11 +119,8 @@ final class Users implements Passwords {
     private static <T> Digest digest(Map<String, T> users, Function<T, StoredPassword> password) {
         return Digest.ofSet(
                 users.entrySet().stream()
-                        .map(
-                                each ->
-                                        List.of(
-                                                each.getKey(),
-                                                password.apply(each.getValue()).text())));
+                        .map(each ->
+                                List.of(each.getKey(), password.apply(each.getValue()).text())));
     }
 
     /** Checks the file; true if a user was deleted or got a new password since the last poll. */

@@ -109,9 +109,8 @@ public final class CatalogLosses {
     private void addContents(StreamStatus status, StreamDefinition stream) {
         DeadLetterService.Counts letters = streams.deadLetters().countsIn(stream.name());
         letters.byGroup()
-                .forEach(
-                        (group, count) ->
-                                losses.add(Loss.of(count, true, "dead letter", " of " + group)));
+                .forEach((group, count) ->
+                        losses.add(Loss.of(count, true, "dead letter", " of " + group)));
         if (!letters.complete()) {
             losses.add(Loss.of(Loss.UNKNOWN, false, "dead letter", ""));
         }

@@ -182,17 +182,16 @@ public record GapRoutes(Streams streams, StreamService service) implements ApiMo
         return keys.stream()
                 .sorted(MOST_URGENT)
                 .limit(limit)
-                .map(
-                        each ->
-                                new Gap(
-                                        each.key(),
-                                        each.generation(),
-                                        Stream.partitionOf(each.key(), stream.partitions()),
-                                        each.next(),
-                                        each.missing(),
-                                        each.parked(),
-                                        each.age() / 1_000.0,
-                                        each.stopped()))
+                .map(each ->
+                        new Gap(
+                                each.key(),
+                                each.generation(),
+                                Stream.partitionOf(each.key(), stream.partitions()),
+                                each.next(),
+                                each.missing(),
+                                each.parked(),
+                                each.age() / 1_000.0,
+                                each.stopped()))
                 .toList();
     }
 

@@ -50,12 +50,8 @@ public final class KeyProblems {
         }
         List<String> values =
                 stream.topics().stream()
-                        .map(
-                                filter ->
-                                        filter.levels().stream()
-                                                .skip(level - 1L)
-                                                .findFirst()
-                                                .orElse("#"))
+                        .map(filter ->
+                                filter.levels().stream().skip(level - 1L).findFirst().orElse("#"))
                         .distinct()
                         .toList();
         if (values.size() != 1 || values.contains("#") || values.contains("+")) {
@@ -76,12 +72,11 @@ public final class KeyProblems {
                 .flatMap(partition -> partition.blocked().oldest().stream())
                 .filter(key -> key.reason().equals("no_consumer"))
                 .findFirst()
-                .map(
-                        key ->
-                                new Problem(
-                                        "keys_unmatched",
-                                        "Jobs wait because no connected worker's key filter matches their key, such as \"%s\""
-                                                .formatted(key.key()),
-                                        "Start a worker for those keys, or widen a key filter"));
+                .map(key ->
+                        new Problem(
+                                "keys_unmatched",
+                                "Jobs wait because no connected worker's key filter matches their key, such as \"%s\""
+                                        .formatted(key.key()),
+                                "Start a worker for those keys, or widen a key filter"));
     }
 }

@@ -107,10 +107,8 @@ final class KeyPurge {
         streams.catalog().streams().stream()
                 .filter(scope::mayHaveLetters)
                 .sorted(Comparator.comparingLong(StreamDefinition::id))
-                .forEach(
-                        other ->
-                                other.indexes()
-                                        .forEach(each -> places.add(new Place(other, each, true))));
+                .forEach(other ->
+                        other.indexes().forEach(each -> places.add(new Place(other, each, true))));
     }
 
     /** Continues from an earlier step's cursor, or begins if that is null. */
@@ -168,10 +166,8 @@ final class KeyPurge {
             return Long.MAX_VALUE;
         }
         List<StreamRecord> first =
-                BlockingCall.of(
-                        then ->
-                                streams.read(
-                                        place.stream().name(), place.partition(), since, 1, then));
+                BlockingCall.of(then ->
+                        streams.read(place.stream().name(), place.partition(), since, 1, then));
         return first.isEmpty() ? Long.MAX_VALUE : first.getFirst().offset();
     }
 
@@ -187,14 +183,8 @@ final class KeyPurge {
             streams.changes().counts(group).add(GroupCounter.PURGED, reply.records());
             EventLoop loop = streams.host().loop(0);
             LogSubject subject = LogSubject.of("group", group.group().toString());
-            loop.execute(
-                    () ->
-                            loop.meter()
-                                    .drop(
-                                            DropReason.PURGED,
-                                            reply.records(),
-                                            subject,
-                                            "key purged"));
+            loop.execute(() ->
+                    loop.meter().drop(DropReason.PURGED, reply.records(), subject, "key purged"));
         }
         return reply.records();
     }
@@ -229,10 +219,8 @@ final class KeyPurge {
     private Optional<String> example() {
         RoutingKeys rule = new RoutingKeys(scope.rule);
         return scope.streams().stream()
-                .flatMap(
-                        stream ->
-                                stream.indexes().stream()
-                                        .map(each -> new Place(stream, each, false)))
+                .flatMap(stream ->
+                        stream.indexes().stream().map(each -> new Place(stream, each, false)))
                 .limit(SAMPLED_PARTITIONS)
                 .flatMap(place -> sample(place).stream())
                 .map(record -> record.keyBy(rule))
@@ -241,14 +229,13 @@ final class KeyPurge {
 
     private List<StreamRecord> sample(Place place) {
         try {
-            return BlockingCall.of(
-                    then ->
-                            streams.read(
-                                    place.stream().name(),
-                                    place.partition(),
-                                    Position.EARLIEST,
-                                    SAMPLED_RECORDS,
-                                    then));
+            return BlockingCall.of(then ->
+                    streams.read(
+                            place.stream().name(),
+                            place.partition(),
+                            Position.EARLIEST,
+                            SAMPLED_RECORDS,
+                            then));
         } catch (StreamException e) {
             return List.of(); // The purge has succeeded, and the warning can do without an example.
         }
@@ -261,13 +248,12 @@ final class KeyPurge {
         }
         GapRequest request = new GapRequest(GapRequest.Action.LIST, key, null, Integer.MAX_VALUE);
         List<WaitingKey> gaps =
-                BlockingCall.of(
-                        then ->
-                                streams.gaps(
-                                        stream.name(),
-                                        Stream.partitionOf(key, stream.partitions()),
-                                        request,
-                                        then));
+                BlockingCall.of(then ->
+                        streams.gaps(
+                                stream.name(),
+                                Stream.partitionOf(key, stream.partitions()),
+                                request,
+                                then));
         int waiting = gaps.stream().mapToInt(WaitingKey::parked).sum();
         return waiting == 0
                 ? List.of()

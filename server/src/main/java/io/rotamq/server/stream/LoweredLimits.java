@@ -92,14 +92,13 @@ final class LoweredLimits {
                         ? "at its limits"
                         : "once they are " + Durations.exact(limits.maxAge()) + " old";
         return stream.groups().stream()
-                .map(
-                        group ->
-                                "From now on, stream %s removes the jobs of %s %s, also unfinished ones, of which there are %d now. To limit only finished jobs, use the group's --keep instead"
-                                        .formatted(
-                                                stream.definition().name(),
-                                                group.definition().group(),
-                                                when,
-                                                group.lag()))
+                .map(group ->
+                        "From now on, stream %s removes the jobs of %s %s, also unfinished ones, of which there are %d now. To limit only finished jobs, use the group's --keep instead"
+                                .formatted(
+                                        stream.definition().name(),
+                                        group.definition().group(),
+                                        when,
+                                        group.lag()))
                 .toList();
     }
 

@@ -119,14 +119,13 @@ record MessageRequests(StreamService streams) {
     private static Position position(String key, String text) throws StreamException {
         return Position.parse(text, SteadyClock.SYSTEM.wallMillis())
                 .map(each -> Position.absolute(each, SteadyClock.SYSTEM.wallMillis()))
-                .orElseThrow(
-                        () ->
-                                StreamException.invalid(
-                                        key
-                                                + ": \""
-                                                + text
-                                                + "\" is not a position; allowed: "
-                                                + Position.ALLOWED));
+                .orElseThrow(() ->
+                        StreamException.invalid(
+                                key
+                                        + ": \""
+                                        + text
+                                        + "\" is not a position; allowed: "
+                                        + Position.ALLOWED));
     }
 
     private static Optional<Integer> partition(Map<String, String> given) throws StreamException {

@@ -126,10 +126,8 @@ final class PurgeScope {
         streams().forEach(each -> origins.add(LetterOrigin.of(each)));
         formerStreams()
                 .filter(each -> each.in(catalog).isEmpty() && !hadOtherGroups(each.id()))
-                .forEach(
-                        each ->
-                                origins.add(
-                                        new LetterOrigin(each.name(), each.id(), each.sealedAt())));
+                .forEach(each ->
+                        origins.add(new LetterOrigin(each.name(), each.id(), each.sealedAt())));
         return origins;
     }
 
@@ -180,16 +178,15 @@ final class PurgeScope {
         }
         otherGroups.stream()
                 .filter(this::hasTheName)
-                .forEach(
-                        each ->
-                                warnings.add(
-                                        "stream %s is not that of the group %s, which reads stream %s"
-                                                .formatted(
-                                                        name,
-                                                        each.group(),
-                                                        catalog.serving(each.group())
-                                                                .orElseThrow()
-                                                                .name())));
+                .forEach(each ->
+                        warnings.add(
+                                "stream %s is not that of the group %s, which reads stream %s"
+                                        .formatted(
+                                                name,
+                                                each.group(),
+                                                catalog.serving(each.group())
+                                                        .orElseThrow()
+                                                        .name())));
         return warnings;
     }
 

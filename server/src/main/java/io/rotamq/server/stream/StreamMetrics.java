@@ -73,15 +73,13 @@ public final class StreamMetrics implements MetricsSource {
         sink.counter("rotamq_stream_appended_total", "Messages stored", stream.appended());
         MetricsSink gate = sink.prefixed("rotamq_stream_gate_");
         stream.gate()
-                .forEach(
-                        (figure, value) -> {
-                            if (figure.isCounter()) {
-                                gate.counter(
-                                        figure.label() + "_total", figure.description(), value);
-                            } else {
-                                gate.gauge(figure.label(), figure.description(), value);
-                            }
-                        });
+                .forEach((figure, value) -> {
+                    if (figure.isCounter()) {
+                        gate.counter(figure.label() + "_total", figure.description(), value);
+                    } else {
+                        gate.gauge(figure.label(), figure.description(), value);
+                    }
+                });
     }
 
     private static void slots(MetricsSink sink, SlotStatus slots) {
@@ -121,9 +119,7 @@ public final class StreamMetrics implements MetricsSource {
         sink.gauge("consumers", "Connected workers", status.workers().size());
         sink.gauge("paused", "1 while it is paused", definition.paused() ? 1 : 0);
         status.counts()
-                .forEach(
-                        (counter, count) ->
-                                sink.counter(
-                                        counter.label() + "_total", counter.description(), count));
+                .forEach((counter, count) ->
+                        sink.counter(counter.label() + "_total", counter.description(), count));
     }
 }

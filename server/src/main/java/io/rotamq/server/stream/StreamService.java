@@ -130,17 +130,16 @@ public final class StreamService {
     public StreamStatus create(Map<?, ?> request) throws StreamException {
         StreamDefinition stream = StreamOptions.stream(Map.of(), request);
         checkSlots(stream);
-        change(
-                current -> {
-                    if (current.find(stream.name()).isPresent()) {
-                        throw StreamException.conflict(
-                                "stream "
-                                        + stream.name()
-                                        + " exists already; change it with rotamq streams update "
-                                        + stream.name());
-                    }
-                    return current.with(stream);
-                });
+        change(current -> {
+            if (current.find(stream.name()).isPresent()) {
+                throw StreamException.conflict(
+                        "stream "
+                                + stream.name()
+                                + " exists already; change it with rotamq streams update "
+                                + stream.name());
+            }
+            return current.with(stream);
+        });
         log(LOG).info("Created stream {}", stream.name());
         return status(stream.name());
     }
@@ -156,22 +155,19 @@ public final class StreamService {
                 "stream " + name);
         Map<?, ?> own = new LinkedHashMap<>(request);
         Object listed = own.remove("subscriptions");
-        change(
-                current -> {
-                    StreamDefinition next =
-                            StreamOptions.stream(StreamOptions.describe(named(current, name)), own);
-                    if (!next.name().equals(name)) {
-                        throw StreamException.invalid("name: a stream cannot be renamed");
-                    }
-                    checkKeyOfGate(named(current, name), next, own.containsKey("key"));
-                    if (own.containsKey("slots")) {
-                        checkSlots(next);
-                    }
-                    Catalog merged = current.merge(next);
-                    return listed == null
-                            ? merged
-                            : merged.with(withGroups(merged.get(name), listed));
-                });
+        change(current -> {
+            StreamDefinition next =
+                    StreamOptions.stream(StreamOptions.describe(named(current, name)), own);
+            if (!next.name().equals(name)) {
+                throw StreamException.invalid("name: a stream cannot be renamed");
+            }
+            checkKeyOfGate(named(current, name), next, own.containsKey("key"));
+            if (own.containsKey("slots")) {
+                checkSlots(next);
+            }
+            Catalog merged = current.merge(next);
+            return listed == null ? merged : merged.with(withGroups(merged.get(name), listed));
+        });
         log(LOG).info("Updated stream {}", name);
         return status(name);
     }
@@ -277,31 +273,29 @@ public final class StreamService {
             implied.put("filter", stream.topics().getFirst());
         }
         GroupDefinition added = StreamOptions.group(implied, request);
-        change(
-                current -> {
-                    if (named(current, name).group(added.group()).isPresent()) {
-                        throw StreamException.conflict(
-                                "subscription "
-                                        + added.group()
-                                        + " exists already; change it with rotamq groups set '"
-                                        + added.group()
-                                        + "'");
-                    }
-                    return current.with(named(current, name).with(added));
-                });
+        change(current -> {
+            if (named(current, name).group(added.group()).isPresent()) {
+                throw StreamException.conflict(
+                        "subscription "
+                                + added.group()
+                                + " exists already; change it with rotamq groups set '"
+                                + added.group()
+                                + "'");
+            }
+            return current.with(named(current, name).with(added));
+        });
         return status(name, added.group());
     }
 
     public GroupStatus updateGroup(String name, SubscriptionFilter group, Map<?, ?> request)
             throws StreamException {
         refuseIfInFile(name, group);
-        change(
-                current -> {
-                    StreamDefinition stream = named(current, name);
-                    GroupDefinition old = group(current, name, group);
-                    GroupDefinition next = GroupPatch.toStore(streams, old, stream, request);
-                    return current.with(stream.with(next));
-                });
+        change(current -> {
+            StreamDefinition stream = named(current, name);
+            GroupDefinition old = group(current, name, group);
+            GroupDefinition next = GroupPatch.toStore(streams, old, stream, request);
+            return current.with(stream.with(next));
+        });
         return status(name, group);
     }
 
@@ -321,11 +315,9 @@ public final class StreamService {
 
     public GroupStatus pause(String name, SubscriptionFilter group, boolean paused)
             throws StreamException {
-        change(
-                current ->
-                        current.with(
-                                named(current, name)
-                                        .with(group(current, name, group).withPaused(paused))));
+        change(current ->
+                current.with(
+                        named(current, name).with(group(current, name, group).withPaused(paused))));
         return status(name, group);
     }
 

@@ -49,13 +49,12 @@ public final class StreamViews {
             view.put(
                     "later-streams",
                     definition.changes().stream()
-                            .map(
-                                    each ->
-                                            Map.of(
-                                                    "name",
-                                                    each.stream(),
-                                                    "filter",
-                                                    each.filter().toString()))
+                            .map(each ->
+                                    Map.of(
+                                            "name",
+                                            each.stream(),
+                                            "filter",
+                                            each.filter().toString()))
                             .toList());
         }
         view.put("consumers", group.workers());

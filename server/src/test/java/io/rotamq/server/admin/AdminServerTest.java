@@ -151,16 +151,13 @@ class AdminServerTest {
 
     @Test
     void showsWhatItsSourcesReport() throws Exception {
-        sources.add(
-                sink -> {
-                    sink.with("reason", "queue_full")
-                            .counter("rotamq_dropped_total", "Messages dropped.", 3);
-                    sink.gauge("rotamq_connections", "Connections.", 17);
-                });
-        sources.add(
-                sink ->
-                        sink.with("reason", "expi\"red\n")
-                                .counter("rotamq_dropped_total", "ignored", 4));
+        sources.add(sink -> {
+            sink.with("reason", "queue_full")
+                    .counter("rotamq_dropped_total", "Messages dropped.", 3);
+            sink.gauge("rotamq_connections", "Connections.", 17);
+        });
+        sources.add(sink ->
+                sink.with("reason", "expi\"red\n").counter("rotamq_dropped_total", "ignored", 4));
 
         HttpResponse<String> response = get("/metrics");
 

@@ -57,12 +57,8 @@ class ClusterCommandIT {
                         null,
                         EventLog.NONE,
                         () -> DrainStatus.OFF),
-                List.of(
-                        () ->
-                                List.of(
-                                        Route.get(
-                                                "/api/v1/cluster",
-                                                _ -> ClusterViews.of(membership)))));
+                List.of(() ->
+                        List.of(Route.get("/api/v1/cluster", _ -> ClusterViews.of(membership)))));
     }
 
     @AfterEach

@@ -40,11 +40,10 @@ final class CommonArguments {
 
     String removeFrom(String usage) {
         return ENTRY.matcher(usage)
-                .replaceAll(
-                        entry ->
-                                common.contains(Argument.of(entry))
-                                        ? ""
-                                        : Matcher.quoteReplacement(entry.group()));
+                .replaceAll(entry ->
+                        common.contains(Argument.of(entry))
+                                ? ""
+                                : Matcher.quoteReplacement(entry.group()));
     }
 
     /** Those of a command that its synopsis does not show. */

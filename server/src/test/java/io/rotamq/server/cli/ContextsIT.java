@@ -136,12 +136,11 @@ class ContextsIT {
         try (Stream<Path> files = Files.walk(home.resolve("rotamq"))) {
             assertThat(files)
                     .hasSize(6)
-                    .allSatisfy(
-                            file ->
-                                    assertThat(
-                                                    PosixFilePermissions.toString(
-                                                            Files.getPosixFilePermissions(file)))
-                                            .endsWith("------"));
+                    .allSatisfy(file ->
+                            assertThat(
+                                            PosixFilePermissions.toString(
+                                                    Files.getPosixFilePermissions(file)))
+                                    .endsWith("------"));
         }
         assertThat(output("context list")).doesNotContain("secret", "sesame");
         output("context remove prod");

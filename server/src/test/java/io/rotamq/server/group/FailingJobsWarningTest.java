@@ -56,17 +56,16 @@ class FailingJobsWarningTest {
                                 false),
                         List.of("worker"),
                         Stream.of(byPartition)
-                                .map(
-                                        each ->
-                                                new Progress(
-                                                        0,
-                                                        0,
-                                                        each.count(),
-                                                        0,
-                                                        oldestJob,
-                                                        null,
-                                                        BlockedKeys.NONE,
-                                                        each))
+                                .map(each ->
+                                        new Progress(
+                                                0,
+                                                0,
+                                                each.count(),
+                                                0,
+                                                oldestJob,
+                                                null,
+                                                BlockedKeys.NONE,
+                                                each))
                                 .toList(),
                         Map.of());
         GroupState state =

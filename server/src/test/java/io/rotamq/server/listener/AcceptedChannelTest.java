@@ -74,11 +74,10 @@ class AcceptedChannelTest {
             connect(rig, transport).leave();
 
             await().pollInterval(Duration.ofMillis(200))
-                    .until(
-                            () -> {
-                                System.gc();
-                                return accepted.get().refersTo(null);
-                            });
+                    .until(() -> {
+                        System.gc();
+                        return accepted.get().refersTo(null);
+                    });
         }
     }
 }

@@ -290,10 +290,9 @@ class AdmissionIT {
         }
 
         RawClient.on(secure(server.client(), "TLSv1.3")).connect(ConnectPacket.v5("device"));
-        await().until(
-                        () ->
-                                rig.loops.admission().status().stream()
-                                        .allMatch(each -> each.inProgress() + each.waiting() == 0));
+        await().until(() ->
+                rig.loops.admission().status().stream()
+                        .allMatch(each -> each.inProgress() + each.waiting() == 0));
         assertThat(rig.endpoints.open()).isEqualTo(13);
     }
 

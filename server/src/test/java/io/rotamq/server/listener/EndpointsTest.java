@@ -80,12 +80,11 @@ class EndpointsTest {
         try (Rig rig = Rig.start()) {
             RawClient client = rig.client();
             rig.endpoints.stopAccepting();
-            assertThatThrownBy(
-                            () ->
-                                    new Socket(
-                                                    InetAddress.getLoopbackAddress(),
-                                                    rig.endpoints.bound().getFirst().port())
-                                            .close())
+            assertThatThrownBy(() ->
+                            new Socket(
+                                            InetAddress.getLoopbackAddress(),
+                                            rig.endpoints.bound().getFirst().port())
+                                    .close())
                     .isInstanceOf(IOException.class);
             client.ping();
             assertThat(rig.endpoints.awaitClosed(Duration.ofMillis(50))).isFalse();

@@ -28,11 +28,10 @@ class MovingTest {
                 expectAnswers(client);
             }
             assertThat(rig.counters().moves()).isGreaterThanOrEqualTo(2 * Rig.LOOPS);
-            await().until(
-                            () ->
-                                    rig.node.total(Counter.CONNECTIONS_OPENED)
-                                                    - rig.node.total(Counter.CONNECTIONS_CLOSED)
-                                            == 1);
+            await().until(() ->
+                    rig.node.total(Counter.CONNECTIONS_OPENED)
+                                    - rig.node.total(Counter.CONNECTIONS_CLOSED)
+                            == 1);
             assertThat(rig.counters().containedFailures()).isZero();
         }
     }

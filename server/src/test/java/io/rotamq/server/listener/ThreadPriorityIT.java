@@ -37,11 +37,10 @@ class ThreadPriorityIT {
         int allowed = Integer.parseInt(output("nice", "-n", "-10", "nice"));
 
         List<Integer> ownAndChilds =
-                onNewThread(
-                        () -> {
-                            ThreadPriority.raise();
-                            return List.of(niceness(), onNewThread(ThreadPriorityIT::niceness));
-                        });
+                onNewThread(() -> {
+                    ThreadPriority.raise();
+                    return List.of(niceness(), onNewThread(ThreadPriorityIT::niceness));
+                });
 
         assertThat(ownAndChilds).containsExactly(allowed, 0);
         assertThat(niceness()).isZero();
@@ -50,13 +49,12 @@ class ThreadPriorityIT {
     @Test
     void keepsThePriorityThatAnOperatorHasChosen() throws Exception {
         int after =
-                onNewThread(
-                        () -> {
-                            Path thread = Path.of("/proc/thread-self").toRealPath().getFileName();
-                            output("renice", "19", "-p", thread.toString());
-                            ThreadPriority.raise();
-                            return niceness();
-                        });
+                onNewThread(() -> {
+                    Path thread = Path.of("/proc/thread-self").toRealPath().getFileName();
+                    output("renice", "19", "-p", thread.toString());
+                    ThreadPriority.raise();
+                    return niceness();
+                });
 
         assertThat(after).isEqualTo(19);
     }

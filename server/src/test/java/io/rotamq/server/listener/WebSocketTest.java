@@ -167,10 +167,8 @@ class WebSocketTest {
         for (int i = 0; i < 100; i++) {
             socket.getOutputStream().write(0);
         }
-        await().untilAsserted(
-                        () ->
-                                assertThatIOException()
-                                        .isThrownBy(() -> socket.getOutputStream().write(0)));
+        await().untilAsserted(() ->
+                assertThatIOException().isThrownBy(() -> socket.getOutputStream().write(0)));
     }
 
     @Test
@@ -244,11 +242,10 @@ class WebSocketTest {
         socket.send(BINARY, Arrays.copyOf(connect, 5));
         socket.send(FIN | PING, ping);
         assertThat(socket.read())
-                .satisfies(
-                        frame -> {
-                            assertThat(frame.opcode()).isEqualTo(PONG);
-                            assertThat(frame.payload()).isEqualTo(ping);
-                        });
+                .satisfies(frame -> {
+                    assertThat(frame.opcode()).isEqualTo(PONG);
+                    assertThat(frame.payload()).isEqualTo(ping);
+                });
         socket.send(CONTINUATION, new byte[0]);
         socket.send(FIN | CONTINUATION, Arrays.copyOfRange(connect, 5, connect.length));
         assertThat(socket.stream(4)).isEqualTo(Bytes.hex("20 02 00 00"));

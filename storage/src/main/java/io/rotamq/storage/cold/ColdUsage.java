@@ -17,13 +17,12 @@ public record ColdUsage(long segments, long records, long bytes) {
      */
     public static Map<String, ColdUsage> byLog(Consumer<Store.Visitor> meta) {
         Map<String, ColdUsage> usage = new TreeMap<>();
-        meta.accept(
-                (key, value) -> {
-                    if (Manifest.isSegment(key)) {
-                        Segment segment = Segment.decode(value);
-                        usage.merge(segment.log(), of(segment), ColdUsage::plus);
-                    }
-                });
+        meta.accept((key, value) -> {
+            if (Manifest.isSegment(key)) {
+                Segment segment = Segment.decode(value);
+                usage.merge(segment.log(), of(segment), ColdUsage::plus);
+            }
+        });
         return usage;
     }
 

@@ -97,18 +97,17 @@ record UntieredLog(TieredLog tiered, Log local) implements Log {
     }
 
     private static void change(Answer answer, Change change) {
-        Thread.startVirtualThread(
-                () -> {
-                    try {
-                        answer.done(change.make());
-                    } catch (IOException e) {
-                        answer.refused(
-                                new Refusal.Failed(
-                                        new Store.Failure(
-                                                Store.Failure.Cause.UNKNOWN,
-                                                String.valueOf(e.getMessage()))));
-                    }
-                });
+        Thread.startVirtualThread(() -> {
+            try {
+                answer.done(change.make());
+            } catch (IOException e) {
+                answer.refused(
+                        new Refusal.Failed(
+                                new Store.Failure(
+                                        Store.Failure.Cause.UNKNOWN,
+                                        String.valueOf(e.getMessage()))));
+            }
+        });
     }
 
     @Override

@@ -17,11 +17,10 @@ public final class StateFormat {
     public static List<Log.Row> read(LogKeys keys, List<Store.Entry> entries) {
         int prefix = Short.BYTES + keys.name().length;
         return entries.stream()
-                .map(
-                        entry ->
-                                new Log.Row(
-                                        Arrays.copyOfRange(entry.key(), prefix, entry.key().length),
-                                        entry.value()))
+                .map(entry ->
+                        new Log.Row(
+                                Arrays.copyOfRange(entry.key(), prefix, entry.key().length),
+                                entry.value()))
                 .toList();
     }
 

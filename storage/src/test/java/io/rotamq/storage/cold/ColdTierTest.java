@@ -184,11 +184,10 @@ class ColdTierTest {
         start(TierFixture.SMALL, 35);
         objects.afterUpload =
                 () ->
-                        Blocking.call(
-                                answer ->
-                                        fixture.store
-                                                .log(TierFixture.LOG)
-                                                .takeover(++fixture.epoch, answer));
+                        Blocking.call(answer ->
+                                fixture.store
+                                        .log(TierFixture.LOG)
+                                        .takeover(++fixture.epoch, answer));
         fixture.maintain();
         assertThat(fixture.localStart()).as("the trim was fenced").isZero();
         List<String> uploaded = objects.segments();

@@ -75,11 +75,10 @@ public final class SeaweedFs implements AutoCloseable {
                 Stream.concat(Stream.ofNullable(System.getenv("ROTAMQ_WEED")).map(Path::of), onPath)
                         .filter(Files::isRegularFile)
                         .findFirst();
-        return found.orElseThrow(
-                        () ->
-                                new IllegalStateException(
-                                        "SeaweedFS is missing: run ./check cold-tier, or set"
-                                                + " ROTAMQ_WEED"))
+        return found.orElseThrow(() ->
+                        new IllegalStateException(
+                                "SeaweedFS is missing: run ./check cold-tier, or set"
+                                        + " ROTAMQ_WEED"))
                 .toAbsolutePath()
                 .toString();
     }

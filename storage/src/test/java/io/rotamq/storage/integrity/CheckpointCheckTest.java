@@ -56,14 +56,13 @@ class CheckpointCheckTest {
     void checkpointsOfABusyDatabaseAreIntact() throws Exception {
         AtomicBoolean done = new AtomicBoolean();
         FutureTask<Boolean> writer =
-                new FutureTask<>(
-                        () -> {
-                            while (!done.get()) {
-                                writeToBoth();
-                                LockSupport.parkNanos(100_000);
-                            }
-                            return true;
-                        });
+                new FutureTask<>(() -> {
+                    while (!done.get()) {
+                        writeToBoth();
+                        LockSupport.parkNanos(100_000);
+                    }
+                    return true;
+                });
         Thread.ofPlatform().start(writer);
         try (Checkpoint checkpoints = Checkpoint.create(rocks)) {
             for (int i = 0; i < 10; i++) {

@@ -24,10 +24,8 @@ class WriteGateTest {
     }
 
     private void awaitHeldAfter(long position, Thread writer) {
-        await().until(
-                        () ->
-                                passed.get() == position
-                                        && writer.getState() == Thread.State.TIMED_WAITING);
+        await().until(() ->
+                passed.get() == position && writer.getState() == Thread.State.TIMED_WAITING);
     }
 
     @Test

@@ -33,43 +33,38 @@ public final class BrokerLauncher {
                         .map(directory.toAbsolutePath()::resolve)
                         .filter(Files::isRegularFile)
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new IllegalArgumentException(
-                                                directory + " has neither rotamq nor bin/rotamq"));
-        return new BrokerLauncher(
-                options ->
-                        Commands.of(
-                                "env", "ROTAMQ_JAVA_OPTS=" + String.join(" ", options), script));
+                        .orElseThrow(() ->
+                                new IllegalArgumentException(
+                                        directory + " has neither rotamq nor bin/rotamq"));
+        return new BrokerLauncher(options ->
+                Commands.of("env", "ROTAMQ_JAVA_OPTS=" + String.join(" ", options), script));
     }
 
     /** Compiled classes, with the JVM options of the checkout's distribution. */
     public static BrokerLauncher ofClasses(Path root, String classPath) {
         Path defaults = root.toAbsolutePath().resolve("server/src/main/dist/jvm.options");
-        return new BrokerLauncher(
-                options ->
-                        Commands.jdk(
-                                "java",
-                                "@" + defaults,
-                                options,
-                                "-cp",
-                                classPath,
-                                "io.rotamq.server.cli.Main"));
+        return new BrokerLauncher(options ->
+                Commands.jdk(
+                        "java",
+                        "@" + defaults,
+                        options,
+                        "-cp",
+                        classPath,
+                        "io.rotamq.server.cli.Main"));
     }
 
     /** A main class on the class path of a test, in a JVM that is tuned for a short life. */
     public static BrokerLauncher forTests(Class<?> main) {
-        return new BrokerLauncher(
-                options ->
-                        Commands.java(
-                                "-XX:TieredStopAtLevel=1",
-                                "-XX:+UseSerialGC",
-                                // Netty encrypts each TLS key into a key store in memory.
-                                "-Dkeystore.pkcs12.keyPbeIterationCount=1",
-                                "-Xmx" + System.getProperty("rotamq.test.heap", "256m"),
-                                testClassPathOptions(),
-                                options,
-                                main.getName()));
+        return new BrokerLauncher(options ->
+                Commands.java(
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        // Netty encrypts each TLS key into a key store in memory.
+                        "-Dkeystore.pkcs12.keyPbeIterationCount=1",
+                        "-Xmx" + System.getProperty("rotamq.test.heap", "256m"),
+                        testClassPathOptions(),
+                        options,
+                        main.getName()));
     }
 
     /**
@@ -85,10 +80,8 @@ public final class BrokerLauncher {
         // Looking up a resource opens every jar, so those of the test libraries are left out.
         String fixtures =
                 Stream.of(Commands.classPath().split(File.pathSeparator))
-                        .filter(
-                                entry ->
-                                        entry.endsWith("test-classes")
-                                                || entry.endsWith("-tests.jar"))
+                        .filter(entry ->
+                                entry.endsWith("test-classes") || entry.endsWith("-tests.jar"))
                         .collect(Collectors.joining(File.pathSeparator));
         return List.of(
                 "@" + jar.resolveSibling("jvm.options"),

@@ -47,11 +47,10 @@ final class HostOptions {
     }
 
     List<Long> pids() {
-        pids.forEach(
-                pid ->
-                        OptionValues.require(
-                                pid > 0 && ProcessHandle.of(pid).isPresent(),
-                                "--pid: there is no process " + pid));
+        pids.forEach(pid ->
+                OptionValues.require(
+                        pid > 0 && ProcessHandle.of(pid).isPresent(),
+                        "--pid: there is no process " + pid));
         return pids.stream().distinct().toList();
     }
 }

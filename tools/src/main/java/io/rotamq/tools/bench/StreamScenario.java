@@ -81,12 +81,8 @@ final class StreamScenario extends GroupScenario {
         return combine(
                         keyedTopics(keys).arriving(arrivals()),
                         IntStream.range(0, types.size())
-                                .mapToObj(
-                                        i ->
-                                                shareGroup(
-                                                        i,
-                                                        !types.get(i).equals("shared"),
-                                                        types.get(i)))
+                                .mapToObj(i ->
+                                        shareGroup(i, !types.get(i).equals("shared"), types.get(i)))
                                 .toList(),
                         behaviour(persistent, Duration.ZERO, true)
                                 .settling(how.equals("explicit"))

@@ -133,10 +133,8 @@ public final class Connection {
             throws IOException {
         BrokerAddress address = endpoint.address();
         Consumer<ChannelPipeline> handlers =
-                decoders.andThen(
-                        pipeline ->
-                                pipeline.addLast(
-                                        MqttEncoder.INSTANCE, new Inbound(listener, "MQTT 5")));
+                decoders.andThen(pipeline ->
+                        pipeline.addLast(MqttEncoder.INSTANCE, new Inbound(listener, "MQTT 5")));
         ChannelFuture connected =
                 bootstrap(loop, endpoint, listener, handlers)
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMillis)
@@ -171,14 +169,13 @@ public final class Connection {
                                 pipeline -> addHandlers(pipeline, endpoint, options, inbound))
                         .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER)
                         .connect(host, endpoint.address().port());
-        connecting.addListener(
-                result -> {
-                    if (!result.isSuccess()) {
-                        listener.closed(describe(result.cause()));
-                    } else if (endpoint.tls() == null && options.webSocketPath() == null) {
-                        listener.opened();
-                    }
-                });
+        connecting.addListener(result -> {
+            if (!result.isSuccess()) {
+                listener.closed(describe(result.cause()));
+            } else if (endpoint.tls() == null && options.webSocketPath() == null) {
+                listener.opened();
+            }
+        });
         return new Connection(connecting.channel());
     }
 

@@ -112,15 +112,14 @@ final class Expectations {
         }
         ReceivedPublish copy =
                 match.get()
-                        .orElseThrow(
-                                () ->
-                                        violates(
-                                                RESEND,
-                                                "%s was resent with packet identifier %d instead of %d."
-                                                        .formatted(
-                                                                original.event(),
-                                                                copies.getFirst().packetId(),
-                                                                original.packetId())));
+                        .orElseThrow(() ->
+                                violates(
+                                        RESEND,
+                                        "%s was resent with packet identifier %d instead of %d."
+                                                .formatted(
+                                                        original.event(),
+                                                        copies.getFirst().packetId(),
+                                                        original.packetId())));
         if (!copy.dup()) {
             throw violates("MQTT-3.3.1-1", original.event() + " was resent without the DUP flag.");
         }

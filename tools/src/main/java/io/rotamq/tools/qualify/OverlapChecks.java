@@ -130,13 +130,10 @@ final class OverlapChecks {
         List<Client> both = List.of(first, second);
         List<EventId> events = scenario.publish("ABCD", 1);
         Expectations.delivered(scenario, events, List.of(first));
-        scenario.await(
-                () ->
-                        events.stream()
-                                .allMatch(
-                                        event ->
-                                                identifiers(Expectations.copies(event, both)).size()
-                                                        >= 2));
+        scenario.await(() ->
+                events.stream()
+                        .allMatch(event ->
+                                identifiers(Expectations.copies(event, both)).size() >= 2));
         scenario.settle();
         for (EventId event : events) {
             if (second.copies(event).isEmpty()) {

@@ -120,14 +120,13 @@ public final class QualifyCommand implements Callable<Integer> {
                         results);
         print(report.summary());
         report.risks()
-                .forEach(
-                        risk ->
-                                print(
-                                        "  Risk of %s (%s): %s"
-                                                .formatted(
-                                                        risk.finding().risk(),
-                                                        risk.id(),
-                                                        risk.finding().observed())));
+                .forEach(risk ->
+                        print(
+                                "  Risk of %s (%s): %s"
+                                        .formatted(
+                                                risk.finding().risk(),
+                                                risk.id(),
+                                                risk.finding().observed())));
         log.write(directory);
         print("Report: " + ReportFiles.write(report, directory));
         if (report.count(Verdict.VIOLATES) > 0) {

@@ -92,13 +92,12 @@ final class RunOptions {
         return CHECKS.stream()
                 .filter(check -> check.id().equalsIgnoreCase(id.strip().replace('_', '-')))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        "--check: there is no check '"
-                                                + id
-                                                + "'; choose from "
-                                                + String.join(", ", new CheckIds())));
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "--check: there is no check '"
+                                        + id
+                                        + "'; choose from "
+                                        + String.join(", ", new CheckIds())));
     }
 
     private static Duration duration(String option, String text) {

@@ -20,11 +20,9 @@ final class SelectionPolicy {
         Predicate<List<String>> rotating =
                 chosen ->
                         IntStream.rangeClosed(members, chosen.size())
-                                .allMatch(
-                                        end ->
-                                                Set.copyOf(chosen.subList(end - members, end))
-                                                                .size()
-                                                        == members);
+                                .allMatch(end ->
+                                        Set.copyOf(chosen.subList(end - members, end)).size()
+                                                == members);
         if (holds(sample, _ -> "", constant)) {
             return "One worker gets everything";
         }

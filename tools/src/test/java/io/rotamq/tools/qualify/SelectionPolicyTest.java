@@ -23,10 +23,8 @@ class SelectionPolicyTest {
     void namesTheSimplestPolicyThatFits(String members, String policy) {
         List<Selection> sample =
                 IntStream.range(0, 9)
-                        .mapToObj(
-                                i ->
-                                        new Selection(
-                                                "p" + i / 3, "t" + i % 3, "w" + members.charAt(i)))
+                        .mapToObj(i ->
+                                new Selection("p" + i / 3, "t" + i % 3, "w" + members.charAt(i)))
                         .toList();
 
         assertThat(SelectionPolicy.infer(sample, 3)).isEqualTo(policy);

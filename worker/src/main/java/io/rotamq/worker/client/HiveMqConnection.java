@@ -55,15 +55,14 @@ final class HiveMqConnection implements MqttConnection {
             throws IOException {
         client =
                 builder.identifier(options.clientId())
-                        .addDisconnectedListener(
-                                context -> {
-                                    context.getReconnector().reconnect(false);
-                                    listener.onDisconnect(context.getCause().toString());
-                                    disconnected.completeExceptionally(context.getCause());
-                                    // Not earlier: without a flow, the client acknowledges by
-                                    // itself.
-                                    flow.dispose();
-                                })
+                        .addDisconnectedListener(context -> {
+                            context.getReconnector().reconnect(false);
+                            listener.onDisconnect(context.getCause().toString());
+                            disconnected.completeExceptionally(context.getCause());
+                            // Not earlier: without a flow, the client acknowledges by
+                            // itself.
+                            flow.dispose();
+                        })
                         .buildAsync();
         // One global flow, before CONNECT: a resumed session delivers at once, and
         // a flow per subscription would see each copy of an overlap several times.

@@ -41,16 +41,15 @@ public interface Decoder {
 
     private static String required(Message message, String name) {
         return message.userProperty(name)
-                .orElseThrow(
-                        () ->
-                                new IllegalArgumentException(
-                                        "the user property '"
-                                                + name
-                                                + "' is missing"
-                                                + (message.userProperty("offset").isPresent()
-                                                        ? ": for devices that number nothing, use"
-                                                                + " Gate.streamPosition"
-                                                        : "")));
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "the user property '"
+                                        + name
+                                        + "' is missing"
+                                        + (message.userProperty("offset").isPresent()
+                                                ? ": for devices that number nothing, use"
+                                                        + " Gate.streamPosition"
+                                                : "")));
     }
 
     private static long number(String name, String value) {

@@ -47,14 +47,13 @@ public final class Printable {
         value.toString()
                 .codePoints()
                 .limit(length)
-                .forEach(
-                        c -> {
-                            if (isPrintable(c)) {
-                                text.appendCodePoint(c);
-                            } else {
-                                text.append(String.format("\\u%04x", c));
-                            }
-                        });
+                .forEach(c -> {
+                    if (isPrintable(c)) {
+                        text.appendCodePoint(c);
+                    } else {
+                        text.append(String.format("\\u%04x", c));
+                    }
+                });
         return text.toString();
     }
 

@@ -85,11 +85,8 @@ public record StreamPosition(String streamId, int partition, long offset, String
 
     private static String required(Message message, String name) {
         return message.lastUserProperty(name)
-                .orElseThrow(
-                        () ->
-                                invalid(
-                                        name,
-                                        "is missing: only a durable group gives stream positions"));
+                .orElseThrow(() ->
+                        invalid(name, "is missing: only a durable group gives stream positions"));
     }
 
     private static long number(Message message, String name, long max) {

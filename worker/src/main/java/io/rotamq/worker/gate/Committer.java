@@ -78,7 +78,10 @@ final class Committer<T extends Transaction> {
             return new CommitResult(outcomes, finish(admission, lease));
         } catch (Exception e) {
             throw failure(
-                    batch.size() == 1 ? batch.getFirst().event.id() : "a batch", e, lease, progress);
+                    batch.size() == 1 ? batch.getFirst().event.id() : "a batch",
+                    e,
+                    lease,
+                    progress);
         } finally {
             progress.applied();
         }

@@ -67,17 +67,16 @@ final class GapSweeper<T extends Transaction> {
             return Optional.empty();
         }
         Optional<Gap> gap = device.gap();
-        gap.ifPresent(
-                missing -> {
-                    if (settings.onGap() instanceof GapProcedure.Reset) {
-                        device.skipTo(missing.last() + 1);
-                    } else if (settings.onGap() instanceof GapProcedure.Stop) {
-                        device.stop(describe(missing));
-                    } else {
-                        // The new timer keeps other workers from reconciling the same gap.
-                        device.resume();
-                    }
-                });
+        gap.ifPresent(missing -> {
+            if (settings.onGap() instanceof GapProcedure.Reset) {
+                device.skipTo(missing.last() + 1);
+            } else if (settings.onGap() instanceof GapProcedure.Stop) {
+                device.stop(describe(missing));
+            } else {
+                // The new timer keeps other workers from reconciling the same gap.
+                device.resume();
+            }
+        });
         return gap;
     }
 
@@ -86,10 +85,8 @@ final class GapSweeper<T extends Transaction> {
         try {
             fetched =
                     reconciler.fetch(gap).stream()
-                            .filter(
-                                    event ->
-                                            event.key().equals(gap.key())
-                                                    && event.sequence() <= gap.last())
+                            .filter(event ->
+                                    event.key().equals(gap.key()) && event.sequence() <= gap.last())
                             .toList();
         } catch (Exception e) {
             return fill(gap, List.of(), "reconciliation failed: " + e);

@@ -161,14 +161,13 @@ public final class Gate<T extends Transaction> {
      */
     public void sweep() {
         List<HandlerException> failures = new ArrayList<>();
-        sweep(
-                released -> {
-                    try {
-                        drain(released);
-                    } catch (HandlerException e) {
-                        failures.add(e);
-                    }
-                });
+        sweep(released -> {
+            try {
+                drain(released);
+            } catch (HandlerException e) {
+                failures.add(e);
+            }
+        });
         if (!failures.isEmpty()) {
             throw failures.getFirst();
         }

@@ -166,11 +166,10 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
         // SQLite fails, without waiting, when several processes initialise one file at once.
         for (int attempt = 1; ; attempt++) {
             try {
-                inTransaction(
-                        sql -> {
-                            dialect.createSchema(sql);
-                            return true;
-                        });
+                inTransaction(sql -> {
+                    dialect.createSchema(sql);
+                    return true;
+                });
                 return;
             } catch (StoreException e) {
                 if (attempt == 10 || !(dialect instanceof SqliteDialect)) {
@@ -202,19 +201,18 @@ public final class JdbcStore implements CheckpointStore<JdbcTransaction>, AutoCl
      * Runs a transaction that touches no checkpoint, and commits it as durably as one that does.
      */
     public void transact(Work work) {
-        inTransaction(
-                sql -> {
-                    JdbcTransaction transaction = new JdbcTransaction(sql.connection(), dialect, 0);
-                    try {
-                        work.run(transaction);
-                        transaction.flush();
-                        return true;
-                    } catch (SQLException e) {
-                        throw sql.recordFailure(e);
-                    } finally {
-                        transaction.end();
-                    }
-                });
+        inTransaction(sql -> {
+            JdbcTransaction transaction = new JdbcTransaction(sql.connection(), dialect, 0);
+            try {
+                work.run(transaction);
+                transaction.flush();
+                return true;
+            } catch (SQLException e) {
+                throw sql.recordFailure(e);
+            } finally {
+                transaction.end();
+            }
+        });
     }
 
     @Override

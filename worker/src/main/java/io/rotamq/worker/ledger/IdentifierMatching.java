@@ -51,10 +51,8 @@ final class IdentifierMatching {
 
     List<LedgerEntry> entries() {
         return assigned.entrySet().stream()
-                .map(
-                        pair ->
-                                Objects.requireNonNull(
-                                        pair.getKey().find(pair.getValue(), includeStale)))
+                .map(pair ->
+                        Objects.requireNonNull(pair.getKey().find(pair.getValue(), includeStale)))
                 .toList();
     }
 }

@@ -118,10 +118,9 @@ public final class SubscriptionLedger {
     private List<FilterHistory> matching(String topic) {
         String[] levels = topic.split("/", -1);
         return filters.values().stream()
-                .filter(
-                        history ->
-                                history.filter.matches(levels)
-                                        && history.find(IdentifierMatching.ANY, true) != null)
+                .filter(history ->
+                        history.filter.matches(levels)
+                                && history.find(IdentifierMatching.ANY, true) != null)
                 .sorted(Comparator.comparing(history -> !history.isSubscribed()))
                 .toList();
     }

@@ -199,11 +199,10 @@ public final class MemoryStore implements CheckpointStore<Transaction> {
         public void park(Event event) {
             reserve(freeMessages, "maxMessages");
             add(event);
-            undo.add(
-                    () -> {
-                        remove(event);
-                        freeMessages.release();
-                    });
+            undo.add(() -> {
+                remove(event);
+                freeMessages.release();
+            });
         }
 
         @Override

@@ -40,10 +40,8 @@ class DecoderTest {
         "a\033b,0,1,unprintable"
     })
     void namesWhatIsWrong(String device, String generation, String sequence, String error) {
-        assertThatThrownBy(
-                        () ->
-                                Decoder.userProperties()
-                                        .decode(message(device, generation, sequence)))
+        assertThatThrownBy(() ->
+                        Decoder.userProperties().decode(message(device, generation, sequence)))
                 .hasMessageContaining(error)
                 .hasMessageNotContaining("\033");
     }

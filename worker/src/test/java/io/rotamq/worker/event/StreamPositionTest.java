@@ -37,10 +37,8 @@ class StreamPositionTest {
     void namesWhatIsMissingOrMalformed() {
         assertThatThrownBy(() -> StreamPosition.of(message("offset=1")))
                 .hasMessageContainingAll("stream-id", "durable group");
-        assertThatThrownBy(
-                        () ->
-                                StreamPosition.of(
-                                        message("stream-id=s", "partition=0", "offset=x\n")))
+        assertThatThrownBy(() ->
+                        StreamPosition.of(message("stream-id=s", "partition=0", "offset=x\n")))
                 .hasMessageContaining("'offset' is not 0 to")
                 .hasMessageNotContaining("\n");
     }
@@ -49,11 +47,10 @@ class StreamPositionTest {
     void everyKeyGivesADeviceOfItsOwn() {
         assertThat(
                         Stream.of("", "\n", "\t", "k".repeat(300), "A")
-                                .map(
-                                        key ->
-                                                new StreamPosition("s", 0, 1, key)
-                                                        .event(message())
-                                                        .device()))
+                                .map(key ->
+                                        new StreamPosition("s", 0, 1, key)
+                                                .event(message())
+                                                .device()))
                 .doesNotHaveDuplicates()
                 .endsWith("A");
     }

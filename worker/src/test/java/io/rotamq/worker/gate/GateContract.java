@@ -226,11 +226,9 @@ abstract class GateContract<T extends Transaction> {
 
     private static List<Outcome> at(Gate<?> gate, String stream, long... offsets) {
         return LongStream.of(offsets)
-                .mapToObj(
-                        offset ->
-                                gate.offer(
-                                        new StreamPosition(stream, 0, offset, "A")
-                                                .event(a(0).message())))
+                .mapToObj(offset ->
+                        gate.offer(
+                                new StreamPosition(stream, 0, offset, "A").event(a(0).message())))
                 .toList();
     }
 
@@ -340,10 +338,9 @@ abstract class GateContract<T extends Transaction> {
                         fromOne()
                                 .onGap(
                                         TIMEOUT,
-                                        GapProcedure.reconcile(
-                                                gap -> {
-                                                    throw new IOException("no\0archive");
-                                                })));
+                                        GapProcedure.reconcile(gap -> {
+                                            throw new IOException("no\0archive");
+                                        })));
         offer(gate, 2);
         timeOut(gate);
         assertThat(stopReason()).contains("reconciliation failed", "archive");
@@ -436,11 +433,10 @@ abstract class GateContract<T extends Transaction> {
                 () ->
                         offer(
                                 fromOne()
-                                        .build(
-                                                (event, tx) -> {
-                                                    tokens.add(tx.fencingToken());
-                                                    applied.add(event);
-                                                }),
+                                        .build((event, tx) -> {
+                                            tokens.add(tx.fencingToken());
+                                            applied.add(event);
+                                        }),
                                 LongStream.range(0, 20).map(i -> (i ^ 1) + 1).toArray());
         concurrently(worker);
         assertApplied(LongStream.rangeClosed(1, 20).toArray());

@@ -49,19 +49,14 @@ abstract class JdbcGateContract extends GateContract<JdbcTransaction> {
     void aFailingEffectRollsBackItsWholeBatch() throws Exception {
         var gate =
                 fromOne()
-                        .build(
-                                (event, tx) -> {
-                                    insert(event, tx);
-                                    if (event.sequence() == 2) {
-                                        tx.update("INSERT INTO missing VALUES (1)");
-                                    }
-                                });
-        assertThatThrownBy(
-                        () ->
-                                gate.commit(
-                                        List.of(
-                                                gate.prepare(a(1), false),
-                                                gate.prepare(a(2), false))))
+                        .build((event, tx) -> {
+                            insert(event, tx);
+                            if (event.sequence() == 2) {
+                                tx.update("INSERT INTO missing VALUES (1)");
+                            }
+                        });
+        assertThatThrownBy(() ->
+                        gate.commit(List.of(gate.prepare(a(1), false), gate.prepare(a(2), false))))
                 .isInstanceOf(HandlerException.class);
         assertThat(effects()).isEmpty();
         assertThat(offer(gate, 1)).containsExactly(Outcome.COMMITTED);
@@ -71,14 +66,12 @@ abstract class JdbcGateContract extends GateContract<JdbcTransaction> {
     void batchedStatementsKeepTheirPlaceAmongOthers() throws Exception {
         var gate =
                 fromOne()
-                        .build(
-                                (event, tx) -> {
-                                    tx.batch(
-                                            "INSERT INTO effect VALUES (?)", "" + event.sequence());
-                                    if (event.sequence() == 2) {
-                                        tx.update("UPDATE effect SET id = id || '!'");
-                                    }
-                                });
+                        .build((event, tx) -> {
+                            tx.batch("INSERT INTO effect VALUES (?)", "" + event.sequence());
+                            if (event.sequence() == 2) {
+                                tx.update("UPDATE effect SET id = id || '!'");
+                            }
+                        });
         gate.commit(Stream.of(a(1), a(2), a(3)).map(event -> gate.prepare(event, false)).toList());
         assertThat(effects()).containsExactly("1!", "2!", "3");
     }
@@ -87,12 +80,11 @@ abstract class JdbcGateContract extends GateContract<JdbcTransaction> {
     void aFailedBatchFailsTheTransactionEvenIfTheEffectCatchesIt() {
         var gate =
                 fromOne()
-                        .build(
-                                (event, tx) -> {
-                                    tx.batch("INSERT INTO missing VALUES (1)");
-                                    assertThatThrownBy(() -> insert(event, tx))
-                                            .isInstanceOf(SQLException.class);
-                                });
+                        .build((event, tx) -> {
+                            tx.batch("INSERT INTO missing VALUES (1)");
+                            assertThatThrownBy(() -> insert(event, tx))
+                                    .isInstanceOf(SQLException.class);
+                        });
         assertThatThrownBy(() -> offer(gate, 1))
                 .isInstanceOf(HandlerException.class)
                 .hasMessageContaining("missing");
@@ -102,12 +94,11 @@ abstract class JdbcGateContract extends GateContract<JdbcTransaction> {
     void anEffectCannotCommitWithoutTheCheckpoint() throws Exception {
         var gate =
                 fromOne()
-                        .build(
-                                (event, tx) -> {
-                                    tx.connection().close();
-                                    insert(event, tx);
-                                    tx.connection().commit();
-                                });
+                        .build((event, tx) -> {
+                            tx.connection().close();
+                            insert(event, tx);
+                            tx.connection().commit();
+                        });
         assertThatThrownBy(() -> offer(gate, 1)).hasMessageContaining("must not call commit");
         assertThat(effects()).isEmpty();
     }
@@ -145,14 +136,13 @@ abstract class JdbcGateContract extends GateContract<JdbcTransaction> {
     void workersCanInitialiseOneDatabaseAtTheSameTime() throws Exception {
         String fresh = newDatabase();
         assertThat(
-                        concurrently(
-                                () -> {
-                                    try (JdbcStore opened = JdbcStore.open(fresh)) {
-                                        return Gate.ordered(opened, Bootstrap.startAt(1))
-                                                .build((event, tx) -> {})
-                                                .offer(a(1));
-                                    }
-                                }))
+                        concurrently(() -> {
+                            try (JdbcStore opened = JdbcStore.open(fresh)) {
+                                return Gate.ordered(opened, Bootstrap.startAt(1))
+                                        .build((event, tx) -> {})
+                                        .offer(a(1));
+                            }
+                        }))
                 .containsOnlyOnce(Outcome.COMMITTED);
     }
 }

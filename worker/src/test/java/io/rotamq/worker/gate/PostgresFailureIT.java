@@ -70,11 +70,10 @@ class PostgresFailureIT {
                             """);
             List<String> inEffect = new ArrayList<>();
             var gate =
-                    worker.gate(
-                            (event, tx) -> {
-                                inEffect.addAll(column(tx.connection(), "SHOW synchronous_commit"));
-                                JdbcGateContract.insert(event, tx);
-                            });
+                    worker.gate((event, tx) -> {
+                        inEffect.addAll(column(tx.connection(), "SHOW synchronous_commit"));
+                        JdbcGateContract.insert(event, tx);
+                    });
             offer(gate, 1, 2);
 
             assertThat(inEffect).containsExactly(level, level);

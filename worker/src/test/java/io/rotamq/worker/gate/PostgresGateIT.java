@@ -25,23 +25,21 @@ class PostgresGateIT extends JdbcGateContract {
         List<Long> tokens = new ArrayList<>();
         var successor =
                 fromOne()
-                        .build(
-                                (event, tx) -> {
-                                    tokens.add(tx.fencingToken());
-                                    insert(event, tx);
-                                });
+                        .build((event, tx) -> {
+                            tokens.add(tx.fencingToken());
+                            insert(event, tx);
+                        });
         offer(successor, 1, 3);
         try (JdbcStore brief =
                 JdbcStore.open(url, JdbcOptions.DEFAULT.withLease(Duration.ofSeconds(1)))) {
             var frozen =
                     Gate.ordered(brief, Bootstrap.startAt(1))
-                            .build(
-                                    (event, tx) -> {
-                                        tokens.add(tx.fencingToken());
-                                        insert(event, tx);
-                                        // Blocks until this effect's own lease has expired.
-                                        offer(successor, 2);
-                                    });
+                            .build((event, tx) -> {
+                                tokens.add(tx.fencingToken());
+                                insert(event, tx);
+                                // Blocks until this effect's own lease has expired.
+                                offer(successor, 2);
+                            });
             assertThatThrownBy(() -> offer(frozen, 2)).isInstanceOf(StoreException.class);
             assertThat(offer(frozen, 2)).containsExactly(Outcome.DUPLICATE);
         }
@@ -61,10 +59,9 @@ class PostgresGateIT extends JdbcGateContract {
     void anEffectThatSwallowsAnSqlErrorDoesNotCountAsCommitted() {
         var gate =
                 fromOne()
-                        .build(
-                                (event, tx) ->
-                                        assertThatThrownBy(() -> tx.update("nonsense"))
-                                                .isInstanceOf(SQLException.class));
+                        .build((event, tx) ->
+                                assertThatThrownBy(() -> tx.update("nonsense"))
+                                        .isInstanceOf(SQLException.class));
         assertThatThrownBy(() -> offer(gate, 1)).isInstanceOf(HandlerException.class);
     }
 

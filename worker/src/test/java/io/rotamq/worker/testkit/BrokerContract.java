@@ -120,10 +120,8 @@ public abstract class BrokerContract {
                 WorkerProcess.awaitReady(workers.get(round % 4));
                 published.join();
             }
-            eventually(
-                    () ->
-                            assertThat(count(database, "effect"))
-                                    .isGreaterThanOrEqualTo(rounds * 800L));
+            eventually(() ->
+                    assertThat(count(database, "effect")).isGreaterThanOrEqualTo(rounds * 800L));
             for (Process worker : workers) {
                 worker.getOutputStream().close();
             }

@@ -71,12 +71,11 @@ public final class Fixtures {
                 .map(directory -> Path.of(directory, name))
                 .filter(Files::isExecutable)
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IllegalStateException(
-                                        name
-                                                + " is missing: install the packages postgresql,"
-                                                + " pgbouncer and mosquitto"))
+                .orElseThrow(() ->
+                        new IllegalStateException(
+                                name
+                                        + " is missing: install the packages postgresql,"
+                                        + " pgbouncer and mosquitto"))
                 .toString();
     }
 }

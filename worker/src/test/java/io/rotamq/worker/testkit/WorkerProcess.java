@@ -24,14 +24,13 @@ public final class WorkerProcess {
 
     static Gate<JdbcTransaction> gate(JdbcStore store, String worker) {
         return Gate.ordered(store, Bootstrap.startAt(1))
-                .build(
-                        (event, tx) ->
-                                tx.update(
-                                        "INSERT INTO effect VALUES (DEFAULT, ?, ?, ?, ?)",
-                                        event.device(),
-                                        event.sequence(),
-                                        worker,
-                                        tx.fencingToken()));
+                .build((event, tx) ->
+                        tx.update(
+                                "INSERT INTO effect VALUES (DEFAULT, ?, ?, ?, ?)",
+                                event.device(),
+                                event.sequence(),
+                                worker,
+                                tx.fencingToken()));
     }
 
     /**

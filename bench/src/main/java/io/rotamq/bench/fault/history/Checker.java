@@ -36,15 +36,11 @@ public final class Checker {
             Map<OrderScope, Long> highest) {}
 
     public Checker(List<Subscription> expected) {
-        expected.forEach(
-                each ->
-                        subscriptions.put(
-                                each.name(),
-                                new Progress(
-                                        each,
-                                        new HashSet<>(),
-                                        new LinkedHashMap<>(),
-                                        new HashMap<>())));
+        expected.forEach(each ->
+                subscriptions.put(
+                        each.name(),
+                        new Progress(
+                                each, new HashSet<>(), new LinkedHashMap<>(), new HashMap<>())));
     }
 
     public synchronized void accept(Event event) {

@@ -65,10 +65,9 @@ public final class NodeFailureTable implements Table {
                         observer.clusterStatus()
                                 .path("peers")
                                 .valueStream()
-                                .noneMatch(
-                                        peer ->
-                                                peer.path("node").asString().equals(victim.name())
-                                                        && peer.path(flag).asBoolean());
+                                .noneMatch(peer ->
+                                        peer.path("node").asString().equals(victim.name())
+                                                && peer.path(flag).asBoolean());
         return CompletableFuture.supplyAsync(
                 () -> Wait.until("the node not to be " + flag, cleared),
                 Thread::startVirtualThread);

@@ -46,14 +46,13 @@ public final class SubackTable implements Table {
                 cluster.etcd().close();
             }
         }
-        rows.forEach(
-                (row, runs) ->
-                        harness.row(
-                                row.kind(),
-                                row.broker(),
-                                Sample.median(runs, each -> each.suback().p50()),
-                                Sample.median(runs, each -> each.suback().p99()),
-                                Sample.median(runs, each -> 100.0 * each.missed() / count)));
+        rows.forEach((row, runs) ->
+                harness.row(
+                        row.kind(),
+                        row.broker(),
+                        Sample.median(runs, each -> each.suback().p50()),
+                        Sample.median(runs, each -> each.suback().p99()),
+                        Sample.median(runs, each -> 100.0 * each.missed() / count)));
     }
 
     private static Run subscribe(Cluster cluster, String share, String prefix, int count)

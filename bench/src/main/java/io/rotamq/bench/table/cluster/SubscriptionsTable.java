@@ -37,12 +37,9 @@ public final class SubscriptionsTable implements Table {
         BiConsumer<String, Number> row = (figure, value) -> harness.row(kind, figure, value);
         List<Probe> clients =
                 IntStream.range(0, CLIENTS)
-                        .mapToObj(
-                                i ->
-                                        Probe.connectWithRetries(
-                                                cluster.nodes().get(i % 3).address(),
-                                                "client" + i,
-                                                0))
+                        .mapToObj(i ->
+                                Probe.connectWithRetries(
+                                        cluster.nodes().get(i % 3).address(), "client" + i, 0))
                         .toList();
         int count = harness.scaled(100_000);
         burst(cluster, clients, IntStream.range(0, count).mapToObj(filter).toList(), row);

@@ -107,11 +107,10 @@ final class JobLoad implements AutoCloseable {
             open.write(packet);
             if (!flushing) {
                 flushing = true;
-                loop.execute(
-                        () -> {
-                            flushing = false;
-                            open.flush();
-                        });
+                loop.execute(() -> {
+                    flushing = false;
+                    open.flush();
+                });
             }
         }
 

@@ -130,12 +130,11 @@ final class Brokers implements AutoCloseable {
         int devices = harness.scaled(setup.devices());
         Stream<String> fleet =
                 setup.parts(devices).stream()
-                        .flatMap(
-                                part ->
-                                        Stream.concat(
-                                                numbered(part, devices),
-                                                Stream.of("publisher", "worker", "inspector")
-                                                        .map(role -> part + "-" + role)));
+                        .flatMap(part ->
+                                Stream.concat(
+                                        numbered(part, devices),
+                                        Stream.of("publisher", "worker", "inspector")
+                                                .map(role -> part + "-" + role)));
         return Files.write(
                 file,
                 Stream.concat(fleet, numbered("timed", TIMED_LOGINS))

@@ -45,9 +45,8 @@ final class Rows {
             }
         }
         for (Event event : events) {
-            byBroker.forEach(
-                    (broker, all) ->
-                            print(broker, all.stream().filter(o -> o.event() == event).toList()));
+            byBroker.forEach((broker, all) ->
+                    print(broker, all.stream().filter(o -> o.event() == event).toList()));
         }
     }
 

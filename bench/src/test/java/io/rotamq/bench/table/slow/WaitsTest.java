@@ -25,10 +25,8 @@ class WaitsTest {
     private static Waits oneEachSecond(long... millis) {
         return new Waits(
                 IntStream.range(0, millis.length)
-                        .mapToObj(
-                                i ->
-                                        new Waits.Publish(
-                                                i * SECOND, i * SECOND + millis[i] * 1_000_000))
+                        .mapToObj(i ->
+                                new Waits.Publish(i * SECOND, i * SECOND + millis[i] * 1_000_000))
                         .toList());
     }
 }

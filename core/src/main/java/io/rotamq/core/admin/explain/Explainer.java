@@ -73,10 +73,9 @@ public final class Explainer {
     /** The clients of this shard that a non-shared subscription gives the message to. */
     public List<String> subscribers(Message message) {
         return plain.subscribers(message.topic()).stream()
-                .filter(
-                        session ->
-                                !session.clientId().equals(message.publisherId())
-                                        || !session.plainGrants(message).isEmpty())
+                .filter(session ->
+                        !session.clientId().equals(message.publisherId())
+                                || !session.plainGrants(message).isEmpty())
                 .map(Session::clientId)
                 .toList();
     }
@@ -171,13 +170,11 @@ public final class Explainer {
         return plain.matching(session, message.topic()).stream()
                 .flatMap(grant -> session.state().subscriptionsOf(grant).stream())
                 .filter(each -> !kept.contains(each))
-                .map(
-                        each ->
-                                new Exclusion(
-                                        "no_local",
-                                        each.filter(),
-                                        each.filter()
-                                                + " has No Local, and the client is the publisher"))
+                .map(each ->
+                        new Exclusion(
+                                "no_local",
+                                each.filter(),
+                                each.filter() + " has No Local, and the client is the publisher"))
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 

@@ -227,10 +227,9 @@ public final class GroupExplainer {
         }
         return workers.stream()
                 .sorted(
-                        Comparator.comparing(
-                                        (WorkerStatus each) ->
-                                                !each.client().equals(decision.client())
-                                                        && !each.client().equals(client))
+                        Comparator.comparing((WorkerStatus each) ->
+                                        !each.client().equals(decision.client())
+                                                && !each.client().equals(client))
                                 .thenComparing(each -> each.obstacle() == null))
                 .limit(GroupExplanation.MAX_CANDIDATES)
                 .toList();

@@ -130,23 +130,22 @@ public final class CreditUpdates {
     }
 
     private void send(Map<Peer, List<PeerCredit>> due) {
-        due.forEach(
-                (peer, all) -> {
-                    List<Frame.CreditUpdate.Credit> workers = new ArrayList<>(all.size());
-                    for (PeerCredit credit : all) {
-                        int free = credit.free();
-                        if (free == 0) {
-                            credit.session.markCreditUpdateDue();
-                        } else {
-                            workers.add(free(credit, free));
-                        }
-                    }
-                    if (!workers.isEmpty()
-                            && link.send(peer.name(), new Frame.CreditUpdate(workers))
-                                    == Link.Sent.QUEUED) {
-                        all.forEach(credit -> credit.reported = credit.free());
-                    }
-                });
+        due.forEach((peer, all) -> {
+            List<Frame.CreditUpdate.Credit> workers = new ArrayList<>(all.size());
+            for (PeerCredit credit : all) {
+                int free = credit.free();
+                if (free == 0) {
+                    credit.session.markCreditUpdateDue();
+                } else {
+                    workers.add(free(credit, free));
+                }
+            }
+            if (!workers.isEmpty()
+                    && link.send(peer.name(), new Frame.CreditUpdate(workers))
+                            == Link.Sent.QUEUED) {
+                all.forEach(credit -> credit.reported = credit.free());
+            }
+        });
     }
 
     private static Frame.CreditUpdate.Credit free(PeerCredit credit, int free) {

@@ -98,11 +98,8 @@ public final class RemoteDeliveries {
     /** The number of unanswered deliveries. */
     public int inFlight() {
         return queues.values().stream()
-                        .mapToInt(
-                                queue ->
-                                        queue.recent.size()
-                                                + queue.doubtful.size()
-                                                + queue.gated.size())
+                        .mapToInt(queue ->
+                                queue.recent.size() + queue.doubtful.size() + queue.gated.size())
                         .sum()
                 + outcomes.returning().size()
                 + resolving.size();
@@ -151,11 +148,10 @@ public final class RemoteDeliveries {
             shard.store()
                     .journal()
                     .afterCommit(
-                            Journal.Action.eitherWay(
-                                    () -> {
-                                        delivery.uncommitted = false;
-                                        advance(queue);
-                                    }));
+                            Journal.Action.eitherWay(() -> {
+                                delivery.uncommitted = false;
+                                advance(queue);
+                            }));
         }
     }
 

@@ -94,10 +94,8 @@ final class MessageForwarding {
         send(heartbeat, _ -> {});
         if (router.cluster.isOutdated()) {
             router.peers.live().stream()
-                    .filter(
-                            node ->
-                                    !node.equals(router.peers.self())
-                                            && router.peers.isReachable(node))
+                    .filter(node ->
+                            !node.equals(router.peers.self()) && router.peers.isReachable(node))
                     .forEach(
                             node -> sender.push(loop.unsolicitedRequest(node), heartbeat, _ -> {}));
         }

@@ -59,10 +59,8 @@ public final class MigrationRouter {
                 new AtomicLong((ports.incarnation() & INCARNATION_MASK) << INCARNATION_SHIFT);
         List<MigrationLoop> loops =
                 participants.stream()
-                        .map(
-                                each ->
-                                        new MigrationLoop(
-                                                each.loop(), each.sessions().wills(), requests))
+                        .map(each ->
+                                new MigrationLoop(each.loop(), each.sessions().wills(), requests))
                         .toList();
         this.orphans =
                 new OrphanedSessions(
@@ -75,15 +73,13 @@ public final class MigrationRouter {
         cluster.sessionListener(events);
         owners.listen(events);
         cluster.replicated()
-                .onTransferSignal(
-                        (from, answer) ->
-                                onEveryShard(shard -> shard.interrupted.answered(from, answer)));
+                .onTransferSignal((from, answer) ->
+                        onEveryShard(shard -> shard.interrupted.answered(from, answer)));
         cluster.replicated()
-                .onFetchRequest(
-                        (from, clientId) ->
-                                onShard(
-                                        clientId.hashCode(),
-                                        shard -> shard.inbound.fetchRequested(from, clientId)));
+                .onFetchRequest((from, clientId) ->
+                        onShard(
+                                clientId.hashCode(),
+                                shard -> shard.inbound.fetchRequested(from, clientId)));
     }
 
     public SessionMigration shard(int index) {
@@ -192,12 +188,8 @@ public final class MigrationRouter {
             RecordRestoration next =
                     new RecordRestoration(completeness, shards.size(), cluster.confirmation());
             restoration = next;
-            onEveryShard(
-                    shard ->
-                            next.follow(
-                                    shards.indexOf(shard),
-                                    shard,
-                                    shard.reconciler.storedClients()));
+            onEveryShard(shard ->
+                    next.follow(shards.indexOf(shard), shard, shard.reconciler.storedClients()));
         }
     }
 

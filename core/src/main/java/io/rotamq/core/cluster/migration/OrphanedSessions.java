@@ -46,23 +46,20 @@ final class OrphanedSessions {
      * Checks all records, because a dead node may have been responsible for orphans; any thread.
      */
     void review() {
-        loop.execute(
-                () -> {
-                    if (!looking) {
-                        looking = true;
-                        loop.schedule(SETTLING_MILLIS, this::look);
-                    }
-                });
+        loop.execute(() -> {
+            if (!looking) {
+                looking = true;
+                loop.schedule(SETTLING_MILLIS, this::look);
+            }
+        });
     }
 
     /** Checks one record that may have lost its session; any thread. */
     void review(String clientId) {
         SessionOwners.Known owner = owners.owner(clientId);
         if (owner != null && isLeft(clientId, owner.node())) {
-            loop.execute(
-                    () ->
-                            loop.schedule(
-                                    SETTLING_MILLIS, () -> look(clientId, owner, others.live())));
+            loop.execute(() ->
+                    loop.schedule(SETTLING_MILLIS, () -> look(clientId, owner, others.live())));
         }
     }
 

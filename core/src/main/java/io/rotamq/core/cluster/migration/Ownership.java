@@ -299,11 +299,10 @@ final class Ownership implements Registration {
                 new SessionOwners.Changed() {
                     @Override
                     public void changed(long revision) {
-                        loop.execute(
-                                () -> {
-                                    done(revision, false);
-                                    next();
-                                });
+                        loop.execute(() -> {
+                            done(revision, false);
+                            next();
+                        });
                     }
 
                     @Override

@@ -121,11 +121,10 @@ final class QueuedMessages {
         releasing = true;
         shard.afterCommit(
                 -1,
-                Journal.Action.eitherWay(
-                        () -> {
-                            releasing = false;
-                            then.run();
-                        }));
+                Journal.Action.eitherWay(() -> {
+                    releasing = false;
+                    then.run();
+                }));
     }
 
     boolean isReleased() {

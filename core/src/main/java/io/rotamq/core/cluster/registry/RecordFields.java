@@ -78,11 +78,10 @@ public final class RecordFields {
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder(24 * values.size());
-        values.forEach(
-                (name, value) -> {
-                    text.append(text.isEmpty() ? "" : " ").append(name).append('=');
-                    text.append(URLEncoder.encode(value, StandardCharsets.UTF_8));
-                });
+        values.forEach((name, value) -> {
+            text.append(text.isEmpty() ? "" : " ").append(name).append('=');
+            text.append(URLEncoder.encode(value, StandardCharsets.UTF_8));
+        });
         return text.toString();
     }
 }

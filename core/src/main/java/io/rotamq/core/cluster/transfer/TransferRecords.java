@@ -44,10 +44,8 @@ public final class TransferRecords {
 
     public synchronized boolean hasReceipt(String node, long request) {
         return receipts.getOrDefault(node, Set.of()).stream()
-                .anyMatch(
-                        each ->
-                                each.stage() == TransferRecord.Stage.RECEIVED
-                                        && each.request() == request);
+                .anyMatch(each ->
+                        each.stage() == TransferRecord.Stage.RECEIVED && each.request() == request);
     }
 
     /** Whether the client's session has kept the receipts of all its QoS 2 messages for that. */

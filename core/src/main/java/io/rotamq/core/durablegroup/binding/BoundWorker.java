@@ -94,19 +94,16 @@ public final class BoundWorker implements WorkerConnection, JobHost, WorkerLoad 
         }
         LeaseBinding lease = new LeaseBinding(this, connection.capacity(), group, streamLoop);
         leased = lease;
-        sessionLoop.execute(
-                () -> {
-                    ConnectionJobs jobs = deliveries.jobs(epoch, sessionLoop.clock());
-                    ConnectionLease on = jobs == null ? null : jobs.lease();
-                    if (on != null && !on.attach(lease)) {
-                        deliveries.expel(
-                                group.filter(),
-                                "a connection with a lease joins only one durable group");
-                    } else if (on != null) {
-                        sessionLoop.schedule(
-                                sessionLoop.now() + CLAIM_MILLIS, () -> requireClaim(on));
-                    }
-                });
+        sessionLoop.execute(() -> {
+            ConnectionJobs jobs = deliveries.jobs(epoch, sessionLoop.clock());
+            ConnectionLease on = jobs == null ? null : jobs.lease();
+            if (on != null && !on.attach(lease)) {
+                deliveries.expel(
+                        group.filter(), "a connection with a lease joins only one durable group");
+            } else if (on != null) {
+                sessionLoop.schedule(sessionLoop.now() + CLAIM_MILLIS, () -> requireClaim(on));
+            }
+        });
     }
 
     private void requireClaim(ConnectionLease lease) {

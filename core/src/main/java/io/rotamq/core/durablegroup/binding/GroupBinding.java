@@ -115,11 +115,9 @@ public final class GroupBinding implements GroupSource, WorkerPool {
                 (worker, answer) -> {
                     Session session = (Session) worker.recipient();
                     host.loop(session.shard())
-                            .execute(
-                                    () ->
-                                            answer.done(
-                                                    session.sourceDeliveries()
-                                                            .hasGroupDeliveries(worker)));
+                            .execute(() ->
+                                    answer.done(
+                                            session.sourceDeliveries().hasGroupDeliveries(worker)));
                 },
                 Callback.of(
                         answers -> on.execute(() -> then.accept(answers.contains(true))), _ -> {}));
@@ -152,13 +150,12 @@ public final class GroupBinding implements GroupSource, WorkerPool {
             if (which.test(worker)) {
                 Session session = (Session) worker.recipient();
                 host.loop(session.shard())
-                        .execute(
-                                () -> {
-                                    // It may have subscribed again meanwhile.
-                                    if (which.test(worker)) {
-                                        session.sourceDeliveries().expel(group, reason);
-                                    }
-                                });
+                        .execute(() -> {
+                            // It may have subscribed again meanwhile.
+                            if (which.test(worker)) {
+                                session.sourceDeliveries().expel(group, reason);
+                            }
+                        });
             }
         }
     }

@@ -44,46 +44,38 @@ final class LeaseBinding implements ConnectionLease.Listener, WorkerLease.Host {
 
     @Override
     public void heard(Heartbeat heartbeat) {
-        worker.onStreamShard(
-                () -> {
-                    if (lease != null) {
-                        lease.heard(heartbeat);
-                        return;
-                    }
-                    lease =
-                            new WorkerLease(
-                                    stated.lease(),
-                                    heartbeat,
-                                    repeated,
-                                    this,
-                                    group.leases(),
-                                    streamLoop);
-                    repeated = Map.of();
-                    lease.start();
-                    group.workersChanged();
-                });
+        worker.onStreamShard(() -> {
+            if (lease != null) {
+                lease.heard(heartbeat);
+                return;
+            }
+            lease =
+                    new WorkerLease(
+                            stated.lease(), heartbeat, repeated, this, group.leases(), streamLoop);
+            repeated = Map.of();
+            lease.start();
+            group.workersChanged();
+        });
     }
 
     @Override
     public void settled(Map<JobName, JobResult> results) {
-        worker.onStreamShard(
-                () -> {
-                    if (lease == null) {
-                        repeated = results;
-                    } else {
-                        results.forEach(lease::settled);
-                    }
-                });
+        worker.onStreamShard(() -> {
+            if (lease == null) {
+                repeated = results;
+            } else {
+                results.forEach(lease::settled);
+            }
+        });
     }
 
     @Override
     public void ended(ConnectionLease.End end) {
-        worker.onStreamShard(
-                () -> {
-                    if (lease != null) {
-                        lease.ended(end);
-                    }
-                });
+        worker.onStreamShard(() -> {
+            if (lease != null) {
+                lease.ended(end);
+            }
+        });
     }
 
     @Override

@@ -42,10 +42,8 @@ public final class ChangePlan {
             throws StreamException {
         StreamDefinition stream =
                 catalog.serving(name)
-                        .orElseThrow(
-                                () ->
-                                        StreamException.notFound(
-                                                name + " has been deleted or changed"));
+                        .orElseThrow(() ->
+                                StreamException.notFound(name + " has been deleted or changed"));
         GroupDefinition group = stream.group(name).orElseThrow();
         NewDefinition present = NewDefinition.of(catalog, stream, group);
         if (group.change() == null ? wanted.storesLike(present) : wanted.equals(present)) {
@@ -247,10 +245,8 @@ public final class ChangePlan {
         List<String> lastJobs =
                 parts.stream()
                         .filter(each -> each.end() > 0)
-                        .map(
-                                each ->
-                                        new JobId(each.streamId(), each.index(), each.end() - 1)
-                                                .toString())
+                        .map(each ->
+                                new JobId(each.streamId(), each.index(), each.end() - 1).toString())
                         .toList();
         GroupDefinition group = change.group();
         GroupDefinition leaving = group;

@@ -39,15 +39,13 @@ public record ChangeReport(boolean flushed, boolean sealed, List<Part> partition
         if (groupId == stream.definition().id()) {
             // The group does not read this stream yet.
             stream.partitions()
-                    .forEach(
-                            each ->
-                                    parts.add(
-                                            new Part(
-                                                    each.partition(),
-                                                    each.end(),
-                                                    source.streamId(
-                                                            each.partition(), each.end() - 1),
-                                                    false)));
+                    .forEach(each ->
+                            parts.add(
+                                    new Part(
+                                            each.partition(),
+                                            each.end(),
+                                            source.streamId(each.partition(), each.end() - 1),
+                                            false)));
         }
         for (GroupStatus group : stream.groups()) {
             GroupDefinition.Change change = group.definition().change();

@@ -88,17 +88,16 @@ final class GroupChange {
      * @param guard the cluster, if this node may have earlier jobs on their way to it
      */
     void start(@Nullable Hold held, @Nullable ChangeNodes guard) {
-        loop.execute(
-                () -> {
-                    hold = held;
-                    began = loop.now();
-                    if (guard != null) {
-                        guard.flushing();
-                    }
-                    // Once each shard has had a turn, the publishes from before are here.
-                    host.afterEachShard(loop, () -> awaitFlush(null, guard));
-                    poll();
-                });
+        loop.execute(() -> {
+            hold = held;
+            began = loop.now();
+            if (guard != null) {
+                guard.flushing();
+            }
+            // Once each shard has had a turn, the publishes from before are here.
+            host.afterEachShard(loop, () -> awaitFlush(null, guard));
+            poll();
+        });
     }
 
     private void awaitFlush(@Nullable BooleanSupplier known, @Nullable ChangeNodes guard) {
@@ -168,15 +167,14 @@ final class GroupChange {
     private void measure(boolean save, Callback<ChangeReport> then) {
         boolean wasFlushed = flushed;
         stream.status(
-                then.after(
-                        status -> {
-                            ChangeReport report = ChangeReport.of(wasFlushed, stream, status, id);
-                            if (save) {
-                                save(report, then);
-                            } else {
-                                then.done(report);
-                            }
-                        }));
+                then.after(status -> {
+                    ChangeReport report = ChangeReport.of(wasFlushed, stream, status, id);
+                    if (save) {
+                        save(report, then);
+                    } else {
+                        then.done(report);
+                    }
+                }));
     }
 
     private void save(ChangeReport report, Callback<ChangeReport> then) {
@@ -188,15 +186,12 @@ final class GroupChange {
                                 Callback.of(
                                         _ -> done.done(Optional.of(part)),
                                         _ -> done.done(Optional.empty()))),
-                then.after(
-                        saved ->
-                                then.done(
-                                        new ChangeReport(
-                                                report.flushed(),
-                                                report.sealed(),
-                                                saved.stream()
-                                                        .flatMap(Optional::stream)
-                                                        .toList()))));
+                then.after(saved ->
+                        then.done(
+                                new ChangeReport(
+                                        report.flushed(),
+                                        report.sealed(),
+                                        saved.stream().flatMap(Optional::stream).toList()))));
     }
 
     private void poll() {
@@ -248,10 +243,8 @@ final class GroupChange {
         answers.reports().stream()
                 .flatMap(each -> each.partitions().stream())
                 .filter(each -> each.finished() || !onlyFinished)
-                .forEach(
-                        each ->
-                                ends.merge(
-                                        each.index(), each, (a, b) -> a.end() >= b.end() ? a : b));
+                .forEach(each ->
+                        ends.merge(each.index(), each, (a, b) -> a.end() >= b.end() ? a : b));
         return ends;
     }
 

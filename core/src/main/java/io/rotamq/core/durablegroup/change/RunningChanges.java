@@ -279,12 +279,10 @@ public final class RunningChanges {
                             new ReservedFilter(host, name, coming ? null : redirection(group)));
                 }
                 group.formerFilters()
-                        .forEach(
-                                each ->
-                                        names.put(
-                                                new SubscriptionFilter(group.share(), each)
-                                                        .toString(),
-                                                group.group().toString()));
+                        .forEach(each ->
+                                names.put(
+                                        new SubscriptionFilter(group.share(), each).toString(),
+                                        group.group().toString()));
             }
         }
         GroupSources sources = host.routes().sources();

@@ -105,18 +105,17 @@ public final class BacklogImport {
      * @param cutover the group has no start until that has released its records
      */
     void start(@Nullable Cutover cutover) {
-        loop.execute(
-                () -> {
-                    if (!importing && gate == null && live.pending() > 0) {
-                        // A crash has interrupted the last step.
-                        gate = new ImportGate(stream, group.toString(), loop);
-                    }
-                    if (cutover == null) {
-                        host.afterEachShard(loop, this::begin);
-                    } else {
-                        cutover.afterRelease(() -> host.afterEachShard(loop, this::begin));
-                    }
-                });
+        loop.execute(() -> {
+            if (!importing && gate == null && live.pending() > 0) {
+                // A crash has interrupted the last step.
+                gate = new ImportGate(stream, group.toString(), loop);
+            }
+            if (cutover == null) {
+                host.afterEachShard(loop, this::begin);
+            } else {
+                cutover.afterRelease(() -> host.afterEachShard(loop, this::begin));
+            }
+        });
     }
 
     private void begin() {

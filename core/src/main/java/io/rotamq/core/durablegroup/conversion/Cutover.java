@@ -197,14 +197,13 @@ public final class Cutover {
         if (exact) {
             atExactCut.forEach(Runnable::run);
         } else {
-            groups.forEach(
-                    each ->
-                            loop.meter()
-                                    .event(
-                                            INEXACT,
-                                            LogSubject.of("group", each.group().toString()),
-                                            "earlier publishes were not confirmed in time; those of"
-                                                    + " this moment may be delivered twice"));
+            groups.forEach(each ->
+                    loop.meter()
+                            .event(
+                                    INEXACT,
+                                    LogSubject.of("group", each.group().toString()),
+                                    "earlier publishes were not confirmed in time; those of"
+                                            + " this moment may be delivered twice"));
         }
         cut.complete();
     }

@@ -291,17 +291,16 @@ public final class DeferredRecords {
     void check(Map<String, KeyQueue> keys) {
         assert ownerGaps == Arrays.stream(byOwner).filter(Objects::nonNull).count();
         assert bytes == byKey.values().stream().mapToLong(gap -> gap.bytes).sum();
-        byKey.forEach(
-                (key, gap) -> {
-                    KeyQueue queue = keys.get(key);
-                    if (queue == null) {
-                        assert gap.drained && (gap.listed || gap == requester)
-                                : "no scan will read on for " + key;
-                    } else {
-                        assert !gap.drained : key;
-                        assert gap.from > queue.tail() || requester != null : key;
-                    }
-                });
+        byKey.forEach((key, gap) -> {
+            KeyQueue queue = keys.get(key);
+            if (queue == null) {
+                assert gap.drained && (gap.listed || gap == requester)
+                        : "no scan will read on for " + key;
+            } else {
+                assert !gap.drained : key;
+                assert gap.from > queue.tail() || requester != null : key;
+            }
+        });
     }
 
     /** Shortens a gap by what the scan has covered; true if nothing is left of it. */

@@ -100,13 +100,12 @@ final class PermitCoordinator {
             accounts.putLast(next, account);
             grants.merge(next, 1, Integer::sum);
         }
-        accounts.forEach(
-                (peer, account) -> {
-                    Integer permits = grants.get(peer);
-                    if (permits != null) {
-                        peers.send(peer, new PermitGrant(groupId, account.demand.term(), permits));
-                    }
-                });
+        accounts.forEach((peer, account) -> {
+            Integer permits = grants.get(peer);
+            if (permits != null) {
+                peers.send(peer, new PermitGrant(groupId, account.demand.term(), permits));
+            }
+        });
     }
 
     private @Nullable StreamPeer nextInNeed() {

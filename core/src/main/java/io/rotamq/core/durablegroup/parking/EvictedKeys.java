@@ -225,12 +225,11 @@ public final class EvictedKeys {
         if (owner.isClosed()) {
             return;
         }
-        batch.forEach(
-                (key, head) -> {
-                    if (head != NONE && !unwritten.containsKey(key)) {
-                        evict(key, head);
-                    }
-                });
+        batch.forEach((key, head) -> {
+            if (head != NONE && !unwritten.containsKey(key)) {
+                evict(key, head);
+            }
+        });
         writing = false;
         flush();
         owner.resume();

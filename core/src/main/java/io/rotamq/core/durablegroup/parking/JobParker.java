@@ -201,14 +201,13 @@ public final class JobParker {
             unfinished.copiedBefore =
                     Math.max(unfinished.copiedBefore, copied.getLast().offset() + 1);
             Callback<Long> written =
-                    outcome.after(
-                            _ -> {
-                                mustBeTrimmed = first;
-                                copied.stream()
-                                        .filter(this::isUnfinished)
-                                        .forEach(record -> unfinished.park(record.offset()));
-                                readFrom(next);
-                            });
+                    outcome.after(_ -> {
+                        mustBeTrimmed = first;
+                        copied.stream()
+                                .filter(this::isUnfinished)
+                                .forEach(record -> unfinished.park(record.offset()));
+                        readFrom(next);
+                    });
             jobs.partition
                     .log()
                     .append(new Log.Append(List.of(), Map.of(), rows).freeingSpace(), written);

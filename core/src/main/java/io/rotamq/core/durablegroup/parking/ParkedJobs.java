@@ -63,22 +63,20 @@ public final class ParkedJobs {
 
     private void load(RowRange rest, long next, Callback<Boolean> then) {
         Callback<List<Log.Row>> loaded =
-                then.after(
-                        page -> {
-                            page.stream()
-                                    .map(ParkedRows::offset)
-                                    .filter(offset -> offset < next)
-                                    .forEach(unfinished::park);
-                            if (page.isEmpty()) {
-                                then.done(true);
-                            } else if (ParkedRows.offset(page.getLast()) >= next) {
-                                deletions.addAll(
-                                        rows.delete(next, END)); // They will be read from the log.
-                                then.done(true);
-                            } else {
-                                load(rest.after(page.getLast()), next, then);
-                            }
-                        });
+                then.after(page -> {
+                    page.stream()
+                            .map(ParkedRows::offset)
+                            .filter(offset -> offset < next)
+                            .forEach(unfinished::park);
+                    if (page.isEmpty()) {
+                        then.done(true);
+                    } else if (ParkedRows.offset(page.getLast()) >= next) {
+                        deletions.addAll(rows.delete(next, END)); // They will be read from the log.
+                        then.done(true);
+                    } else {
+                        load(rest.after(page.getLast()), next, then);
+                    }
+                });
         partition.log().scanRows(rest, PAGE_ROWS, PAGE_BYTES, loaded);
     }
 
@@ -119,14 +117,13 @@ public final class ParkedJobs {
             last = next(last + 1);
         }
         Callback<List<Log.Row>> found =
-                then.after(
-                        page -> {
-                            if (page.isEmpty() && !unfinished.isParked(first)) {
-                                read(first, max, then);
-                            } else {
-                                then.done(page.stream().map(ParkedRows::record).toList());
-                            }
-                        });
+                then.after(page -> {
+                    if (page.isEmpty() && !unfinished.isParked(first)) {
+                        read(first, max, then);
+                    } else {
+                        then.done(page.stream().map(ParkedRows::record).toList());
+                    }
+                });
         partition.log().scanRows(rows.records(first, last + 1), max, PAGE_BYTES, found);
     }
 
@@ -135,11 +132,10 @@ public final class ParkedJobs {
         read(
                 from,
                 FETCH_RECORDS,
-                then.after(
-                        records -> {
-                            partition.cacheCopies(records);
-                            then.done(records.size());
-                        }));
+                then.after(records -> {
+                    partition.cacheCopies(records);
+                    then.done(records.size());
+                }));
     }
 
     /** The offset from which the parked jobs before {@code end} are of that time or later. */
@@ -157,14 +153,13 @@ public final class ParkedJobs {
         read(
                 probe,
                 1,
-                then.after(
-                        found -> {
-                            if (found.isEmpty() || found.getFirst().time() >= millis) {
-                                search(millis, low, probe, then);
-                            } else {
-                                search(millis, found.getFirst().offset() + 1, high, then);
-                            }
-                        }));
+                then.after(found -> {
+                    if (found.isEmpty() || found.getFirst().time() >= millis) {
+                        search(millis, low, probe, then);
+                    } else {
+                        search(millis, found.getFirst().offset() + 1, high, then);
+                    }
+                }));
     }
 
     /** Whether so many rows await the next save that it should not be put off. */
@@ -202,13 +197,12 @@ public final class ParkedJobs {
         List<RowChange> page =
                 Stream.concat(deletions.stream().limit(count), rows.stream()).toList();
         Callback<Long> written =
-                then.after(
-                        end -> {
-                            for (; deleted < through; deleted++) {
-                                deletions.remove();
-                            }
-                            then.done(end);
-                        });
+                then.after(end -> {
+                    for (; deleted < through; deleted++) {
+                        deletions.remove();
+                    }
+                    then.done(end);
+                });
         partition.log().append(new Log.Append(List.of(), cursors, page, true), written);
     }
 

@@ -227,16 +227,15 @@ final class LocalWorkers implements WorkerQueue.Listener {
         sendFeedback();
         announceRunning();
         List<WorkerInfo> workers = new ArrayList<>();
-        queues.forEach(
-                (rank, queue) ->
-                        workers.add(
-                                new WorkerInfo(
-                                        rank,
-                                        queue.worker.clientId(),
-                                        queue.worker.keys().globs(),
-                                        queue.worker.wantsDetails(),
-                                        queue.worker.checkpointName(),
-                                        queue.worker.lease())));
+        queues.forEach((rank, queue) ->
+                workers.add(
+                        new WorkerInfo(
+                                rank,
+                                queue.worker.clientId(),
+                                queue.worker.keys().globs(),
+                                queue.worker.wantsDetails(),
+                                queue.worker.checkpointName(),
+                                queue.worker.lease())));
         peers.broadcast(
                 new Workers(
                         definition.id(),

@@ -305,10 +305,9 @@ final class RemoteGroup implements WorkerPool {
         announced.workers().forEach(each -> workers.add(view.proxies().get(each.rank())));
         announced
                 .held()
-                .forEach(
-                        each ->
-                                held.computeIfAbsent(each.partition(), _ -> new HashSet<>())
-                                        .add(each.key()));
+                .forEach(each ->
+                        held.computeIfAbsent(each.partition(), _ -> new HashSet<>())
+                                .add(each.key()));
         backlog |= announced.backlog();
         queued |= announced.queued();
         for (int i = 0; i < acceptedEpochs.length && !announced.retired(); i++) {

@@ -142,12 +142,11 @@ final class RemoteWorker implements WorkerConnection {
 
     @Override
     public void supersede(JobListener delivery) {
-        overdue.forEach(
-                (id, each) -> {
-                    if (each.equals(delivery)) {
-                        peers.send(peer, new Superseded(groupId, rank(), id));
-                    }
-                });
+        overdue.forEach((id, each) -> {
+            if (each.equals(delivery)) {
+                peers.send(peer, new Superseded(groupId, rank(), id));
+            }
+        });
     }
 
     void settle(Settlement settlement) {

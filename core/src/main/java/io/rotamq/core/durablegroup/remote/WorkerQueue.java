@@ -231,9 +231,8 @@ final class WorkerQueue {
         } else if (reserved || sent > sentAtTick) {
             // An equal share, or busy leaders could keep the queue from ever running empty.
             List<StreamPeer> leaders = peers.leaders();
-            leaders.forEach(
-                    leader ->
-                            grant(flow(leader), Math.ceilDiv(worker.windowSize(), leaders.size())));
+            leaders.forEach(leader ->
+                    grant(flow(leader), Math.ceilDiv(worker.windowSize(), leaders.size())));
         }
         reserved = false;
         sentAtTick = sent;

@@ -56,19 +56,18 @@ public record DroppedJobs(OwnedLog log, long groupId) {
     public void removeFrom(long offset, Callback<Long> then) {
         firstOfRun(
                 offset,
-                then.after(
-                        first -> {
-                            if (first == Long.MAX_VALUE) {
-                                then.done(offset);
-                                return;
-                            }
-                            List<Log.RowChange> rows = new ArrayList<>();
-                            rows.add(new Log.RowChange.DeleteRange(rowsFrom(groupId, offset)));
-                            if (first < offset) {
-                                rows.add(row(first, offset - 1));
-                            }
-                            log.changeRows(rows, then);
-                        }));
+                then.after(first -> {
+                    if (first == Long.MAX_VALUE) {
+                        then.done(offset);
+                        return;
+                    }
+                    List<Log.RowChange> rows = new ArrayList<>();
+                    rows.add(new Log.RowChange.DeleteRange(rowsFrom(groupId, offset)));
+                    if (first < offset) {
+                        rows.add(row(first, offset - 1));
+                    }
+                    log.changeRows(rows, then);
+                }));
     }
 
     /** Where the first run begins that ends at or after an offset; the maximum if none does. */
@@ -77,13 +76,11 @@ public record DroppedJobs(OwnedLog log, long groupId) {
                 rowsFrom(groupId, offset),
                 1,
                 1,
-                then.after(
-                        rows ->
-                                then.done(
-                                        rows.isEmpty()
-                                                ? Long.MAX_VALUE
-                                                : ByteBuffer.wrap(rows.getFirst().value())
-                                                        .getLong())));
+                then.after(rows ->
+                        then.done(
+                                rows.isEmpty()
+                                        ? Long.MAX_VALUE
+                                        : ByteBuffer.wrap(rows.getFirst().value()).getLong())));
     }
 
     private Log.Row row(long first, long last) {

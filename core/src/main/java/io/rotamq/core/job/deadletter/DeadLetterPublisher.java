@@ -99,12 +99,9 @@ public final class DeadLetterPublisher implements DeadLetterSink {
             case null -> done.accept(Outcome.UNMATCHED);
             case Refused _ -> done.accept(Outcome.REFUSED);
             case Accepted accepted ->
-                    accepted.whenSettled(
-                            () ->
-                                    done.accept(
-                                            accepted.hasFailed()
-                                                    ? Outcome.REFUSED
-                                                    : Outcome.PUBLISHED));
+                    accepted.whenSettled(() ->
+                            done.accept(
+                                    accepted.hasFailed() ? Outcome.REFUSED : Outcome.PUBLISHED));
         }
     }
 

@@ -234,16 +234,13 @@ public final class FailingJobs {
     public void summaries(List<Long> offsets, Callback<Map<Long, FailureSummary>> then) {
         get(
                 offsets.stream().filter(this::contains).map(rows::summaryKey).toList(),
-                then.after(
-                        found -> {
-                            Map<Long, FailureSummary> summaries = new TreeMap<>();
-                            found.forEach(
-                                    row ->
-                                            summaries.put(
-                                                    HistoryRows.offsetOf(row),
-                                                    FailureSummary.decode(row.value())));
-                            then.done(summaries);
-                        }));
+                then.after(found -> {
+                    Map<Long, FailureSummary> summaries = new TreeMap<>();
+                    found.forEach(row ->
+                            summaries.put(
+                                    HistoryRows.offsetOf(row), FailureSummary.decode(row.value())));
+                    then.done(summaries);
+                }));
     }
 
     private void get(List<byte[]> keys, Callback<List<Log.Row>> then) {
@@ -257,9 +254,8 @@ public final class FailingJobs {
 
     public void flush() {
         if (!unwritten.isEmpty() && !writer.isBacklogged()) {
-            unwritten.forEach(
-                    (offset, summary) ->
-                            writer.add(new Log.Row(rows.summaryKey(offset), summary.encode())));
+            unwritten.forEach((offset, summary) ->
+                    writer.add(new Log.Row(rows.summaryKey(offset), summary.encode())));
             unwritten.clear();
         }
         writer.flush();

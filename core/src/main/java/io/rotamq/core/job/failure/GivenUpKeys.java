@@ -66,19 +66,18 @@ public final class GivenUpKeys {
         writer.scan(
                 rowsOf(groupId),
                 row -> found.add(decode(row)),
-                then.after(
-                        _ -> {
-                            found.sort(Comparator.comparingLong(each -> each.getValue().offset()));
-                            for (Map.Entry<Long, Mark> each : found) {
-                                long successor = each.getValue().successor();
-                                if (successor != NONE && isFinished.test(successor)) {
-                                    ended.add(each.getKey());
-                                } else {
-                                    remember(each.getKey(), each.getValue());
-                                }
-                            }
-                            then.done(true);
-                        }));
+                then.after(_ -> {
+                    found.sort(Comparator.comparingLong(each -> each.getValue().offset()));
+                    for (Map.Entry<Long, Mark> each : found) {
+                        long successor = each.getValue().successor();
+                        if (successor != NONE && isFinished.test(successor)) {
+                            ended.add(each.getKey());
+                        } else {
+                            remember(each.getKey(), each.getValue());
+                        }
+                    }
+                    then.done(true);
+                }));
     }
 
     boolean isEmpty() {

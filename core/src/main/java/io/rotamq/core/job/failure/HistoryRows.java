@@ -88,17 +88,14 @@ record HistoryRows(long groupId) {
             }
         }
         Map<Long, JobHistory> histories = new TreeMap<>();
-        summaries.forEach(
-                (offset, summary) ->
-                        histories.put(
-                                offset,
-                                new JobHistory(
-                                        summary.run().since(),
-                                        summary.failures(),
-                                        summary.nextTry(),
-                                        List.copyOf(
-                                                attempts.getOrDefault(offset, Map.of())
-                                                        .values()))));
+        summaries.forEach((offset, summary) ->
+                histories.put(
+                        offset,
+                        new JobHistory(
+                                summary.run().since(),
+                                summary.failures(),
+                                summary.nextTry(),
+                                List.copyOf(attempts.getOrDefault(offset, Map.of()).values()))));
         return histories;
     }
 

@@ -136,14 +136,13 @@ final class RowWriter {
                 range,
                 PAGE_ROWS,
                 BATCH_BYTES,
-                then.after(
-                        rows -> {
-                            rows.forEach(visitor);
-                            if (rows.isEmpty()) {
-                                then.done(true);
-                            } else {
-                                scan(range.after(rows.getLast()), visitor, then);
-                            }
-                        }));
+                then.after(rows -> {
+                    rows.forEach(visitor);
+                    if (rows.isEmpty()) {
+                        then.done(true);
+                    } else {
+                        scan(range.after(rows.getLast()), visitor, then);
+                    }
+                }));
     }
 }

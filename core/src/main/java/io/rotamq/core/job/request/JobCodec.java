@@ -72,13 +72,12 @@ final class JobCodec {
                 in.number(),
                 in.integer(),
                 in.number(),
-                in.list(
-                        () ->
-                                new FailedAttempt(
-                                        in.integer(),
-                                        in.number(),
-                                        in.text(),
-                                        in.constant(FailureReason.values()),
-                                        in.text())));
+                in.list(() ->
+                        new FailedAttempt(
+                                in.integer(),
+                                in.number(),
+                                in.text(),
+                                in.constant(FailureReason.values()),
+                                in.text())));
     }
 }

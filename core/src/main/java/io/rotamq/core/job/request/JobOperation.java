@@ -63,11 +63,10 @@ public final class JobOperation {
         long next = matching.size() > room ? matching.get(room).offset() : batch.next();
         jobs.describe(
                 matching.subList(0, Math.min(room, matching.size())),
-                then.after(
-                        found -> {
-                            found.stream().filter(this::isInState).forEach(this::add);
-                            list(next);
-                        }));
+                then.after(found -> {
+                    found.stream().filter(this::isInState).forEach(this::add);
+                    list(next);
+                }));
     }
 
     private boolean matches(StreamRecord record) {
@@ -98,10 +97,9 @@ public final class JobOperation {
         boolean whole = request.action() == JobRequest.Action.SHOW;
         jobs.find(
                 request.filter().ids().getFirst(),
-                then.after(
-                        found -> {
-                            found.ifPresent(job -> listed.add(whole ? job : job.withoutPayload()));
-                            then.done(new JobReply(listed, -1, List.of()));
-                        }));
+                then.after(found -> {
+                    found.ifPresent(job -> listed.add(whole ? job : job.withoutPayload()));
+                    then.done(new JobReply(listed, -1, List.of()));
+                }));
     }
 }

@@ -213,18 +213,17 @@ public final class ExpirySweep implements Pager.Read {
     }
 
     private void finish(Runnable outcome) {
-        pager.execute(
-                () -> {
-                    QueueSegment segment = current();
-                    if (pager.journal().hasFailed()) {
-                        postpone();
-                    } else if (!segment.removed && mayDelete()) {
-                        outcome.run();
-                    }
-                    queue.released(segment);
-                    next();
-                    pager.readFinished();
-                });
+        pager.execute(() -> {
+            QueueSegment segment = current();
+            if (pager.journal().hasFailed()) {
+                postpone();
+            } else if (!segment.removed && mayDelete()) {
+                outcome.run();
+            }
+            queue.released(segment);
+            next();
+            pager.readFinished();
+        });
     }
 
     /** Damage is reported and counted by the ordinary read that reaches it. */

@@ -62,16 +62,15 @@ final class PageRead implements Pager.Read {
     }
 
     private void finish(Runnable outcome) {
-        pager.execute(
-                () -> {
-                    // It still counts as reading, so that no read begins where this one did.
-                    if (!segment.removed && !queue.host.isFrozen()) {
-                        outcome.run();
-                        queue.schedule();
-                    }
-                    queue.released(segment);
-                    pager.readFinished();
-                });
+        pager.execute(() -> {
+            // It still counts as reading, so that no read begins where this one did.
+            if (!segment.removed && !queue.host.isFrozen()) {
+                outcome.run();
+                queue.schedule();
+            }
+            queue.released(segment);
+            pager.readFinished();
+        });
     }
 
     private void accept(List<Store.Entry> entries) {

@@ -62,12 +62,11 @@ public final class Roster {
     /** This roster with its rotation recomputed. */
     public Roster refreshed() {
         List<Candidate> next = new ArrayList<>();
-        workers.forEach(
-                worker -> {
-                    if (worker.isInRotation()) {
-                        next.add(worker);
-                    }
-                });
+        workers.forEach(worker -> {
+            if (worker.isInRotation()) {
+                next.add(worker);
+            }
+        });
         return new Roster(workers, Ranks.of(next));
     }
 

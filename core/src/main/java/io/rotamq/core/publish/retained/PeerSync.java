@@ -138,15 +138,14 @@ final class PeerSync {
      */
     Set<String> digestEnded() {
         Set<String> lacking = new LinkedHashSet<>();
-        awaited.forEach(
-                (topic, offer) -> {
-                    if (offer.digest() < digestsReceived) {
-                        awaited.remove(topic);
-                        if (topics.wants(topic, offer.version())) {
-                            lacking.add(topic);
-                        }
-                    }
-                });
+        awaited.forEach((topic, offer) -> {
+            if (offer.digest() < digestsReceived) {
+                awaited.remove(topic);
+                if (topics.wants(topic, offer.version())) {
+                    lacking.add(topic);
+                }
+            }
+        });
         digestsReceived++;
         return lacking;
     }

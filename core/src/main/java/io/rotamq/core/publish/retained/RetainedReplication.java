@@ -50,12 +50,11 @@ public final class RetainedReplication {
 
     /** Any shard. */
     void broadcast(Frame.Retained change) {
-        host.forEachLivePeer(
-                peer -> {
-                    if (link.send(peer, change) != Link.Sent.QUEUED) {
-                        host.execute(() -> sync(peer).enqueue(List.of(topic(change))));
-                    }
-                });
+        host.forEachLivePeer(peer -> {
+            if (link.send(peer, change) != Link.Sent.QUEUED) {
+                host.execute(() -> sync(peer).enqueue(List.of(topic(change))));
+            }
+        });
     }
 
     /** A peer's change was received, and applied unless it was stale; any shard. */

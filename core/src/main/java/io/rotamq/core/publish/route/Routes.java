@@ -279,13 +279,12 @@ public final class Routes {
      */
     public void reconfigure(GroupRules next, BiConsumer<Group, GroupSettings> sink) {
         rules = next;
-        forEachGroup(
-                group -> {
-                    GroupSettings before = group.settings();
-                    if (group.workers().applyRules()) {
-                        sink.accept(group, before);
-                    }
-                });
+        forEachGroup(group -> {
+            GroupSettings before = group.settings();
+            if (group.workers().applyRules()) {
+                sink.accept(group, before);
+            }
+        });
     }
 
     private Worker addWorker(

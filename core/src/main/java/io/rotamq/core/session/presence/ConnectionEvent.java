@@ -111,28 +111,26 @@ public record ConnectionEvent(
         StringBuilder out = new StringBuilder();
         text.codePoints()
                 .limit(MAX_TOPIC_LEVEL)
-                .forEach(
-                        c -> {
-                            if ("/+#%".indexOf(c) >= 0 || Character.isISOControl(c)) {
-                                out.append("%%%02X".formatted(c));
-                            } else {
-                                out.appendCodePoint(c);
-                            }
-                        });
+                .forEach(c -> {
+                    if ("/+#%".indexOf(c) >= 0 || Character.isISOControl(c)) {
+                        out.append("%%%02X".formatted(c));
+                    } else {
+                        out.appendCodePoint(c);
+                    }
+                });
         return out.toString();
     }
 
     private static String quoted(String text) {
         StringBuilder out = new StringBuilder("\"");
         text.codePoints()
-                .forEach(
-                        c -> {
-                            if (c == '"' || c == '\\' || Character.isISOControl(c)) {
-                                out.append("\\u%04x".formatted(c));
-                            } else {
-                                out.appendCodePoint(c);
-                            }
-                        });
+                .forEach(c -> {
+                    if (c == '"' || c == '\\' || Character.isISOControl(c)) {
+                        out.append("\\u%04x".formatted(c));
+                    } else {
+                        out.appendCodePoint(c);
+                    }
+                });
         return out.append('"').toString();
     }
 }

@@ -51,13 +51,12 @@ public final class PresenceSweeper {
             return;
         }
         swept = disturbances;
-        directory.forEachHolder(
-                (clientId, holder) -> {
-                    if (directory.isAbandoned(holder)
-                            && (all || directory.nodes.isResponsibleFor(clientId))) {
-                        abandoned.add(clientId);
-                    }
-                });
+        directory.forEachHolder((clientId, holder) -> {
+            if (directory.isAbandoned(holder)
+                    && (all || directory.nodes.isResponsibleFor(clientId))) {
+                abandoned.add(clientId);
+            }
+        });
         proceed();
     }
 

@@ -107,13 +107,12 @@ public final class PresentConnection {
     /** Any thread. Begins anew if its node was presumed dead, or the registry lost its data. */
     private void renewIfLost(PresenceRecord record, long created) {
         if (directory.hasLost(record, created)) {
-            shard.loop.execute(
-                    () -> {
-                        if (record.equals(announced)) {
-                            openingSince = shard.loop.now();
-                            end(NODE_LOST, this::attempt);
-                        }
-                    });
+            shard.loop.execute(() -> {
+                if (record.equals(announced)) {
+                    openingSince = shard.loop.now();
+                    end(NODE_LOST, this::attempt);
+                }
+            });
         }
     }
 

@@ -169,11 +169,10 @@ public final class ShardPresence {
 
                     @Override
                     public void failed(String reason) {
-                        loop.execute(
-                                () -> {
-                                    loop.meter().event(NOT_RECORDED, LogSubject.NODE, reason);
-                                    failed.run();
-                                });
+                        loop.execute(() -> {
+                            loop.meter().event(NOT_RECORDED, LogSubject.NODE, reason);
+                            failed.run();
+                        });
                     }
                 });
     }

@@ -328,21 +328,19 @@ public final class BacklogRecovery {
     }
 
     private void dropPages() {
-        paged.forEach(
-                (group, segments) ->
-                        segments.forEach(
-                                segment -> {
-                                    segment.delete(
-                                            Objects.requireNonNull(loop.storage().messageStore())
-                                                    .journal()
-                                                    .record());
-                                    loop.meter()
-                                            .drop(
-                                                    DropReason.GROUP_ENDED,
-                                                    segment.extent().messages(),
-                                                    LogSubject.of("group", group.toString()),
-                                                    null);
-                                }));
+        paged.forEach((group, segments) ->
+                segments.forEach(segment -> {
+                    segment.delete(
+                            Objects.requireNonNull(loop.storage().messageStore())
+                                    .journal()
+                                    .record());
+                    loop.meter()
+                            .drop(
+                                    DropReason.GROUP_ENDED,
+                                    segment.extent().messages(),
+                                    LogSubject.of("group", group.toString()),
+                                    null);
+                }));
         paged.clear();
     }
 

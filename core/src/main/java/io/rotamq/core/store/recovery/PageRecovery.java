@@ -25,16 +25,14 @@ final class PageRecovery {
 
     /** Call after restoring the sessions, and before their deliveries. */
     void restore(SessionRecovery sessions, BacklogRecovery backlogs, Batch repairs) {
-        queues.forEach(
-                (owner, segments) -> {
-                    switch (owner.type()) {
-                        case GROUP -> backlogs.restorePages(owner.name(), segments);
-                        case SESSION -> restoreSession(sessions, segments, repairs);
-                        case MIGRATED, STALE ->
-                                segments.forEach(
-                                        sessions.pagerOf(owner.name()).forwarding()::start);
-                    }
-                });
+        queues.forEach((owner, segments) -> {
+            switch (owner.type()) {
+                case GROUP -> backlogs.restorePages(owner.name(), segments);
+                case SESSION -> restoreSession(sessions, segments, repairs);
+                case MIGRATED, STALE ->
+                        segments.forEach(sessions.pagerOf(owner.name()).forwarding()::start);
+            }
+        });
     }
 
     private static void restoreSession(

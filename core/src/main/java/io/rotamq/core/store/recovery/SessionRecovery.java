@@ -124,9 +124,8 @@ final class SessionRecovery {
     /** In order of creation, which is the order of a group's workers. */
     void restoreSubscriptions() {
         subscriptions.sort(
-                Comparator.comparingLong(
-                        record ->
-                                record.filter().isShared() ? record.since() : record.generation()));
+                Comparator.comparingLong(record ->
+                        record.filter().isShared() ? record.since() : record.generation()));
         for (SubscriptionRecord record : subscriptions) {
             Session session = find(record.session());
             if (session == null) {
@@ -230,9 +229,7 @@ final class SessionRecovery {
         entry.snapshots(SessionEntry.Snapshots.UNKNOWN);
         Recovery.Target shard = shardOf(entry.clientId());
         shard.loop()
-                .execute(
-                        () ->
-                                Objects.requireNonNull(shard.sessions().cluster())
-                                        .resumeTransfer(entry));
+                .execute(() ->
+                        Objects.requireNonNull(shard.sessions().cluster()).resumeTransfer(entry));
     }
 }

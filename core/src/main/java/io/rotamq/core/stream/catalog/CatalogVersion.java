@@ -121,14 +121,11 @@ public record CatalogVersion(long origin, long number, long lastId, List<Catalog
     /** The streams of which a partition has left its slot since an earlier version. */
     public List<String> releasedSince(CatalogVersion earlier) {
         return catalog().streams().stream()
-                .filter(
-                        now ->
-                                earlier.records.stream()
-                                        .map(CatalogRecord::stream)
-                                        .anyMatch(
-                                                then ->
-                                                        then.id() == now.id()
-                                                                && moves(then) != moves(now)))
+                .filter(now ->
+                        earlier.records.stream()
+                                .map(CatalogRecord::stream)
+                                .anyMatch(
+                                        then -> then.id() == now.id() && moves(then) != moves(now)))
                 .map(StreamDefinition::name)
                 .toList();
     }

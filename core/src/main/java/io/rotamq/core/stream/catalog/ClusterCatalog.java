@@ -166,11 +166,8 @@ public final class ClusterCatalog {
 
                     @Override
                     public void failed(Store.Failure failure) {
-                        loop.execute(
-                                () ->
-                                        report(
-                                                "this node's copy was not saved: "
-                                                        + failure.message()));
+                        loop.execute(() ->
+                                report("this node's copy was not saved: " + failure.message()));
                     }
                 });
         listener.adopted(version, diverged);
@@ -198,16 +195,15 @@ public final class ClusterCatalog {
 
         @Override
         public void found(Registry.@Nullable Entry entry) {
-            loop.execute(
-                    () -> {
-                        try {
-                            write(entry);
-                        } catch (StreamException e) {
-                            then.failed(e);
-                        } catch (StoreException e) {
-                            then.failed(StreamException.unavailable("etcd: " + e.getMessage()));
-                        }
-                    });
+            loop.execute(() -> {
+                try {
+                    write(entry);
+                } catch (StreamException e) {
+                    then.failed(e);
+                } catch (StoreException e) {
+                    then.failed(StreamException.unavailable("etcd: " + e.getMessage()));
+                }
+            });
         }
 
         private void write(Registry.@Nullable Entry entry) throws StreamException {
@@ -228,13 +224,12 @@ public final class ClusterCatalog {
 
         @Override
         public void written(long revision) {
-            loop.execute(
-                    () -> {
-                        if (wanted.succeeds(current)) {
-                            adopt(wanted);
-                        }
-                        then.done(new Committed(wanted, revision));
-                    });
+            loop.execute(() -> {
+                if (wanted.succeeds(current)) {
+                    adopt(wanted);
+                }
+                then.done(new Committed(wanted, revision));
+            });
         }
 
         @Override
@@ -245,11 +240,8 @@ public final class ClusterCatalog {
         @Override
         public void failed(String reason) {
             String effect = writes == 0 ? "nothing was changed" : "the change may still be made";
-            loop.execute(
-                    () ->
-                            then.failed(
-                                    StreamException.unavailable(
-                                            "etcd: " + reason + "; " + effect)));
+            loop.execute(() ->
+                    then.failed(StreamException.unavailable("etcd: " + reason + "; " + effect)));
         }
     }
 }

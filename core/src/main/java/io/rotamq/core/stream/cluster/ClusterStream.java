@@ -161,12 +161,10 @@ final class ClusterStream {
             }
         }
         groups.putAll(added);
-        added.forEach(
-                (id, each) -> {
-                    GroupDefinition defined = next.group(id).orElseThrow();
-                    owned.subscribe(
-                            defined, true, Cutover.of(cutover, defined), each::start, ignored());
-                });
+        added.forEach((id, each) -> {
+            GroupDefinition defined = next.group(id).orElseThrow();
+            owned.subscribe(defined, true, Cutover.of(cutover, defined), each::start, ignored());
+        });
         owned.update(next, then);
         reports.update(previous, next);
         leaders.update(next);
@@ -251,12 +249,9 @@ final class ClusterStream {
             }
             case Sizes sizes ->
                     sizes.partitions()
-                            .forEach(
-                                    each ->
-                                            owned.retention()
-                                                    .reported(
-                                                            each.partition(),
-                                                            sizes.rangesOf(each)));
+                            .forEach(each ->
+                                    owned.retention()
+                                            .reported(each.partition(), sizes.rangesOf(each)));
             case Purged report -> purged.addAll(report.partitions());
             case Request request ->
                     handler.handle(new Decoder(request.body()), requests.replyTo(from, request));

@@ -278,19 +278,18 @@ public final class ClusterStreams implements StreamBackend {
                 .get(stream)
                 .owned
                 .status(
-                        then.after(
-                                own ->
-                                        then.done(
-                                                new StreamStatus(
-                                                        own.definition(),
-                                                        own.appended(),
-                                                        own.partitions(),
-                                                        own.groups().stream()
-                                                                .map(this::withLocalWorkers)
-                                                                .toList(),
-                                                        List.of(),
-                                                        own.gate(),
-                                                        own.keys()))));
+                        then.after(own ->
+                                then.done(
+                                        new StreamStatus(
+                                                own.definition(),
+                                                own.appended(),
+                                                own.partitions(),
+                                                own.groups().stream()
+                                                        .map(this::withLocalWorkers)
+                                                        .toList(),
+                                                List.of(),
+                                                own.gate(),
+                                                own.keys()))));
     }
 
     private GroupStatus withLocalWorkers(GroupStatus status) {

@@ -248,19 +248,17 @@ final class PartitionLeaders {
     void open(Slots.Leadership leadership, int partition, Callback<Log> then) {
         String name = definition.logName(partition);
         node.blocking()
-                .accept(
-                        () -> {
-                            try {
-                                Log log = leadership.logs().open(name);
-                                loop.execute(() -> then.done(log));
-                            } catch (StoreException e) {
-                                loop.execute(
-                                        () ->
-                                                then.failed(
-                                                        StreamException.unavailable(
-                                                                String.valueOf(e.getMessage()))));
-                            }
-                        });
+                .accept(() -> {
+                    try {
+                        Log log = leadership.logs().open(name);
+                        loop.execute(() -> then.done(log));
+                    } catch (StoreException e) {
+                        loop.execute(() ->
+                                then.failed(
+                                        StreamException.unavailable(
+                                                String.valueOf(e.getMessage()))));
+                    }
+                });
     }
 
     Partition partition(int index, Log log) {

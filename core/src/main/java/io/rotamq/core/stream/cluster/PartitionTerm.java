@@ -97,11 +97,10 @@ final class PartitionTerm implements MoveSource.Owner, MoveTarget.Source {
 
     private void open() {
         Callback<Log> opened =
-                step(
-                        log -> {
-                            OwnedLog untiered = new OwnedLog(log.untiered(), loop);
-                            logs = new Logs(log, untiered, new MoveSource(this, untiered, loop));
-                        });
+                step(log -> {
+                    OwnedLog untiered = new OwnedLog(log.untiered(), loop);
+                    logs = new Logs(log, untiered, new MoveSource(this, untiered, loop));
+                });
         leaders.open(leadership, index, opened);
     }
 
@@ -129,14 +128,13 @@ final class PartitionTerm implements MoveSource.Owner, MoveTarget.Source {
     private void serveUnlessEmpty(Logs open, Place place) {
         open.untiered()
                 .takeover(
-                        step(
-                                end -> {
-                                    if (end == 0) {
-                                        sealEmpty(open.untiered(), place);
-                                    } else {
-                                        serve(open.whole(), place.moves());
-                                    }
-                                }));
+                        step(end -> {
+                            if (end == 0) {
+                                sealEmpty(open.untiered(), place);
+                            } else {
+                                serve(open.whole(), place.moves());
+                            }
+                        }));
     }
 
     private void sealEmpty(OwnedLog log, Place place) {
@@ -178,11 +176,10 @@ final class PartitionTerm implements MoveSource.Owner, MoveTarget.Source {
                     .run(
                             known,
                             leaders.copies,
-                            step(
-                                    arrived -> {
-                                        mark = arrived;
-                                        serve(open.whole(), moves);
-                                    }));
+                            step(arrived -> {
+                                mark = arrived;
+                                serve(open.whole(), moves);
+                            }));
         }
     }
 
@@ -197,11 +194,10 @@ final class PartitionTerm implements MoveSource.Owner, MoveTarget.Source {
         }
         Callback<Long> then = step(_ -> releasedAfter = place.moves());
         Callback<Long> delete =
-                then.after(
-                        _ ->
-                                log.trim(
-                                        Long.MAX_VALUE,
-                                        then.after(_ -> log.clear(false, known.row(), then))));
+                then.after(_ ->
+                        log.trim(
+                                Long.MAX_VALUE,
+                                then.after(_ -> log.clear(false, known.row(), then))));
         loop.schedule(
                 loop.now() + RELEASE_MILLIS,
                 () -> log.takeover(known.state() == MoveMark.State.SEALED ? delete : then));
@@ -210,11 +206,10 @@ final class PartitionTerm implements MoveSource.Owner, MoveTarget.Source {
     private void purge(Log whole, Place place) {
         OwnedLog log = new OwnedLog(whole, loop);
         Callback<Long> then =
-                step(
-                        _ -> {
-                            over = true;
-                            leaders.purged(index, leadership.slot() == place.slot());
-                        });
+                step(_ -> {
+                    over = true;
+                    leaders.purged(index, leadership.slot() == place.slot());
+                });
         log.takeover(then.after(_ -> log.delete(then)));
     }
 
@@ -248,16 +243,13 @@ final class PartitionTerm implements MoveSource.Owner, MoveTarget.Source {
         Partition opening = leaders.partition(index, log);
         long claim = ((long) moves << EPOCH_BITS) + leadership.epoch();
         opening.open(
-                step(
-                        _ -> {
-                            if (!over
-                                    && !leaders.isDeleted()
-                                    && moves >= leaders.place(index).moves()) {
-                                served = leaders.serve(opening, moves, claim);
-                            } else {
-                                opening.close();
-                            }
-                        }));
+                step(_ -> {
+                    if (!over && !leaders.isDeleted() && moves >= leaders.place(index).moves()) {
+                        served = leaders.serve(opening, moves, claim);
+                    } else {
+                        opening.close();
+                    }
+                }));
     }
 
     private void stopServing() {
@@ -313,13 +305,9 @@ final class PartitionTerm implements MoveSource.Owner, MoveTarget.Source {
         served = null;
         last.resign(
                 leaders::fence,
-                done.after(
-                        _ ->
-                                log.takeover(
-                                        done.after(
-                                                _ ->
-                                                        log.changeRows(
-                                                                List.of(sealed.row()), done)))));
+                done.after(_ ->
+                        log.takeover(
+                                done.after(_ -> log.changeRows(List.of(sealed.row()), done)))));
     }
 
     @Override

@@ -74,12 +74,11 @@ final class RegistryView implements Cluster.RecordListener {
     }
 
     private void post(long at, Runnable update) {
-        loop.execute(
-                () -> {
-                    update.run();
-                    revision = at;
-                    changed.run();
-                });
+        loop.execute(() -> {
+            update.run();
+            revision = at;
+            changed.run();
+        });
     }
 
     private static boolean isRelevant(String key) {

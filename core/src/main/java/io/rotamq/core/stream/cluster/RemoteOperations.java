@@ -69,13 +69,11 @@ final class RemoteOperations {
                                 peer,
                                 request(RequestHandler.STATUS),
                                 STATUS_MILLIS,
-                                done.after(
-                                        in -> {
-                                            parts.put(
-                                                    peer.node(),
-                                                    StatusCodec.read(in, stream, peer.node()));
-                                            done.done(true);
-                                        })),
+                                done.after(in -> {
+                                    parts.put(
+                                            peer.node(), StatusCodec.read(in, stream, peer.node()));
+                                    done.done(true);
+                                })),
                 Callback.of(_ -> merge.run(), _ -> merge.run()));
     }
 
@@ -97,10 +95,8 @@ final class RemoteOperations {
 
     private Map<StreamPeer, List<Integer>> byLeader(List<Integer> partitions) {
         Map<StreamPeer, List<Integer>> grouped = new LinkedHashMap<>();
-        partitions.forEach(
-                each ->
-                        grouped.computeIfAbsent(peers.leader(each), _ -> new ArrayList<>())
-                                .add(each));
+        partitions.forEach(each ->
+                grouped.computeIfAbsent(peers.leader(each), _ -> new ArrayList<>()).add(each));
         return grouped;
     }
 
@@ -111,15 +107,14 @@ final class RemoteOperations {
             Position position,
             Callback<Boolean> then) {
         Callback<StreamStatus> check =
-                then.after(
-                        status -> {
-                            try {
-                                check(status, partitions, position);
-                                then.done(true);
-                            } catch (StreamException e) {
-                                then.failed(e);
-                            }
-                        });
+                then.after(status -> {
+                    try {
+                        check(status, partitions, position);
+                        then.done(true);
+                    } catch (StreamException e) {
+                        then.failed(e);
+                    }
+                });
         awaitLeaders(partitions, then.after(_ -> status(stream, check)));
     }
 
@@ -226,13 +221,9 @@ final class RemoteOperations {
     private void askLeader(int partition, Encoder body, Callback<Decoder> then) {
         awaitLeaders(
                 List.of(partition),
-                then.after(
-                        leaders ->
-                                requests.ask(
-                                        leaders.keySet().iterator().next(),
-                                        body,
-                                        OPERATION_MILLIS,
-                                        then)));
+                then.after(leaders ->
+                        requests.ask(
+                                leaders.keySet().iterator().next(), body, OPERATION_MILLIS, then)));
     }
 
     private static Encoder request(int type) {

@@ -115,12 +115,11 @@ final class RequestHandler {
 
     private void status(Callback<Encoder> reply) {
         owned.status(
-                reply.after(
-                        status -> {
-                            Encoder out = new Encoder();
-                            StatusCodec.write(out, status);
-                            reply.done(out);
-                        }));
+                reply.after(status -> {
+                    Encoder out = new Encoder();
+                    StatusCodec.write(out, status);
+                    reply.done(out);
+                }));
     }
 
     private void read(Decoder in, Callback<Encoder> reply) throws StreamException {

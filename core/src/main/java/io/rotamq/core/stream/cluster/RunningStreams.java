@@ -65,13 +65,12 @@ final class RunningStreams {
         List<ClusterStream> obsolete = new ArrayList<>();
         // Operations resolve a name and its stream under this monitor.
         synchronized (streams) {
-            previous.forEach(
-                    (id, old) -> {
-                        CatalogRecord now = applied.get(id);
-                        if (now == null || (old.deleted() && !now.deleted())) {
-                            obsolete.add(node.streams().remove(id));
-                        }
-                    });
+            previous.forEach((id, old) -> {
+                CatalogRecord now = applied.get(id);
+                if (now == null || (old.deleted() && !now.deleted())) {
+                    obsolete.add(node.streams().remove(id));
+                }
+            });
             obsolete.forEach(each -> each.post(each::close));
             List<ClusterStream> created =
                     changed.stream()

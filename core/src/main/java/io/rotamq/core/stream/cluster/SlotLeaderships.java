@@ -76,12 +76,11 @@ public final class SlotLeaderships {
         onEach(
                 all,
                 (leaders, done) -> leaders.prepareToResign(leadership, always(done)),
-                always(
-                        () ->
-                                onEach(
-                                        all,
-                                        (leaders, done) -> leaders.resign(leadership, always(done)),
-                                        then)));
+                always(() ->
+                        onEach(
+                                all,
+                                (leaders, done) -> leaders.resign(leadership, always(done)),
+                                then)));
     }
 
     private static void onEach(
@@ -102,11 +101,10 @@ public final class SlotLeaderships {
     private final class Events implements Slots.Listener {
         @Override
         public void elected(Slots.Leadership leadership) {
-            post(
-                    () -> {
-                        led.put(leadership.slot(), leadership);
-                        streams.forEach(stream -> elect(stream, leadership));
-                    });
+            post(() -> {
+                led.put(leadership.slot(), leadership);
+                streams.forEach(stream -> elect(stream, leadership));
+            });
         }
 
         @Override
@@ -121,11 +119,10 @@ public final class SlotLeaderships {
         @Override
         public void revoked(Slots.Leadership leadership) {
             int slot = leadership.slot();
-            post(
-                    () -> {
-                        led.remove(slot);
-                        streams.forEach(stream -> stream.post(() -> stream.leaders.revoked(slot)));
-                    });
+            post(() -> {
+                led.remove(slot);
+                streams.forEach(stream -> stream.post(() -> stream.leaders.revoked(slot)));
+            });
         }
 
         /** Not needed: a leader claims each partition once it is open. */

@@ -66,13 +66,12 @@ final class SlotReports {
         if (leader.node().equals(peers.self())) {
             status(stream)
                     .advice(stream.name())
-                    .ifPresent(
-                            advice ->
-                                    loop.meter()
-                                            .event(
-                                                    LEADER_BUSY,
-                                                    LogSubject.of("stream", stream.name()),
-                                                    advice));
+                    .ifPresent(advice ->
+                            loop.meter()
+                                    .event(
+                                            LEADER_BUSY,
+                                            LogSubject.of("stream", stream.name()),
+                                            advice));
         }
     }
 

@@ -30,18 +30,13 @@ record StatusMerger(StreamDefinition stream, StreamPeers peers, Map<String, Stre
                 .forEach(unreachable::add);
         unreachable.removeAll(parts.keySet());
         Map<Integer, StreamStatus.PartitionStatus> partitions = new TreeMap<>();
-        parts.forEach(
-                (node, part) ->
-                        part.partitions()
-                                .forEach(each -> put(partitions, each.partition(), node, each)));
+        parts.forEach((node, part) ->
+                part.partitions().forEach(each -> put(partitions, each.partition(), node, each)));
         Map<GateFigure, Long> gate = new EnumMap<>(GateFigure.class);
         parts.values()
-                .forEach(
-                        part ->
-                                part.gate()
-                                        .forEach(
-                                                (figure, value) ->
-                                                        gate.merge(figure, value, Long::sum)));
+                .forEach(part ->
+                        part.gate()
+                                .forEach((figure, value) -> gate.merge(figure, value, Long::sum)));
         return new StreamStatus(
                 stream,
                 parts.values().stream().mapToLong(StreamStatus::appended).sum(),
@@ -59,21 +54,18 @@ record StatusMerger(StreamDefinition stream, StreamPeers peers, Map<String, Stre
         Map<Integer, GroupStatus.Progress> partitions = new TreeMap<>();
         Map<GroupCounter, Long> counts = new EnumMap<>(GroupCounter.class);
         List<JobStatus> jobs = new ArrayList<>();
-        parts.forEach(
-                (node, part) -> {
-                    for (GroupStatus status : part.groups()) {
-                        if (status.definition().id() == definition.id()) {
-                            workers.addAll(status.workers());
-                            jobs.add(status.jobs());
-                            status.partitions()
-                                    .forEach(each -> put(partitions, each.partition(), node, each));
-                            status.counts()
-                                    .forEach(
-                                            (counter, count) ->
-                                                    counts.merge(counter, count, Long::sum));
-                        }
-                    }
-                });
+        parts.forEach((node, part) -> {
+            for (GroupStatus status : part.groups()) {
+                if (status.definition().id() == definition.id()) {
+                    workers.addAll(status.workers());
+                    jobs.add(status.jobs());
+                    status.partitions()
+                            .forEach(each -> put(partitions, each.partition(), node, each));
+                    status.counts()
+                            .forEach((counter, count) -> counts.merge(counter, count, Long::sum));
+                }
+            }
+        });
         return new GroupStatus(
                 definition,
                 List.copyOf(workers),

@@ -115,10 +115,9 @@ final class StreamCoordinator implements PeerSessions.Listener {
                     waits.until(
                             () ->
                                     registry.nodes().stream()
-                                            .allMatch(
-                                                    node ->
-                                                            node.equals(ports.node())
-                                                                    || peers.containsKey(node)),
+                                            .allMatch(node ->
+                                                    node.equals(ports.node())
+                                                            || peers.containsKey(node)),
                             JOIN_MILLIS,
                             slots::serve);
                     then.done(registered.getAsBoolean());
@@ -137,12 +136,11 @@ final class StreamCoordinator implements PeerSessions.Listener {
     void update(ClusterCatalog.Update update, Callback<Catalog> then) {
         catalog.update(
                 update,
-                then.after(
-                        commit ->
-                                waits.until(
-                                        () -> unconfirmed(commit).isEmpty(),
-                                        CONFIRM_MILLIS,
-                                        () -> conclude(commit, then))));
+                then.after(commit ->
+                        waits.until(
+                                () -> unconfirmed(commit).isEmpty(),
+                                CONFIRM_MILLIS,
+                                () -> conclude(commit, then))));
     }
 
     private void conclude(ClusterCatalog.Committed commit, Callback<Catalog> then) {

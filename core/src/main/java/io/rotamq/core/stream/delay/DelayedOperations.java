@@ -38,11 +38,10 @@ final class DelayedOperations {
         rows.scan(
                 request.from().compareTo(first) > 0 ? request.from() : first,
                 null,
-                then.after(
-                        page ->
-                                then.done(
-                                        new DelayedRows.Page(
-                                                select(page.messages(), request), page.next()))));
+                then.after(page ->
+                        then.done(
+                                new DelayedRows.Page(
+                                        select(page.messages(), request), page.next()))));
     }
 
     private List<DelayedMessage> select(List<DelayedMessage> found, DelayedRequest request) {
@@ -72,17 +71,14 @@ final class DelayedOperations {
         int cancelled = chosen.size() - uncertain;
         rows.remove(
                 chosen,
-                then.after(
-                        _ -> {
-                            chosen.forEach(releaser::cancelled);
-                            meter.add(Counter.DELAYED_CANCELLED, chosen.size());
-                            for (int i = 0; i < chosen.size() && meter.tracer().isOn(); i++) {
-                                chosen.get(i).trace(meter.tracer(), Step.CANCEL, "by an operator");
-                            }
-                            then.done(
-                                    new DelayedReply(
-                                            totals(), List.of(), cancelled, next, uncertain));
-                        }));
+                then.after(_ -> {
+                    chosen.forEach(releaser::cancelled);
+                    meter.add(Counter.DELAYED_CANCELLED, chosen.size());
+                    for (int i = 0; i < chosen.size() && meter.tracer().isOn(); i++) {
+                        chosen.get(i).trace(meter.tracer(), Step.CANCEL, "by an operator");
+                    }
+                    then.done(new DelayedReply(totals(), List.of(), cancelled, next, uncertain));
+                }));
     }
 
     private DelayedReply reply(List<DelayedReply.Listed> listed, @Nullable DelayedId next) {

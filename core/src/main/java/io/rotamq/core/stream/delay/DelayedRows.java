@@ -62,19 +62,18 @@ final class DelayedRows {
             QueueClock.@Nullable Reading seen,
             Callback<DelayedRows> then) {
         Callback<List<Log.Row>> begin =
-                then.after(
-                        found -> {
-                            QueueState stored = QueueState.of(found);
-                            if (stored == null) {
-                                then.failed(
-                                        StreamException.unavailable(
-                                                "a newer release has stored the delayed messages"));
-                                return;
-                            }
-                            QueueClock clock = new QueueClock(loop.clock(), stored, seen);
-                            DelayedRows rows = new DelayedRows(partition, loop, stored, clock);
-                            rows.commitTime(then.after(_ -> then.done(rows)));
-                        });
+                then.after(found -> {
+                    QueueState stored = QueueState.of(found);
+                    if (stored == null) {
+                        then.failed(
+                                StreamException.unavailable(
+                                        "a newer release has stored the delayed messages"));
+                        return;
+                    }
+                    QueueClock clock = new QueueClock(loop.clock(), stored, seen);
+                    DelayedRows rows = new DelayedRows(partition, loop, stored, clock);
+                    rows.commitTime(then.after(_ -> then.done(rows)));
+                });
         partition.log().getRows(List.of(QueueState.key()), begin);
     }
 
@@ -115,12 +114,11 @@ final class DelayedRows {
         addition.changes.add(next.row());
         partition.commit(
                 new Log.Append(List.of(), addition.cursors, addition.changes),
-                then.after(
-                        _ -> {
-                            state = next;
-                            report(addition.messages);
-                            then.done(refused);
-                        }));
+                then.after(_ -> {
+                    state = next;
+                    report(addition.messages);
+                    then.done(refused);
+                }));
     }
 
     /** The parts of one commit. */
@@ -153,9 +151,8 @@ final class DelayedRows {
                                 "delayed.max-messages or delayed.max-bytes is reached");
             }
             append.cursors()
-                    .forEach(
-                            (name, cursor) ->
-                                    cursors.put(name, AppendFilter.withRefused(cursor, refused)));
+                    .forEach((name, cursor) ->
+                            cursors.put(name, AppendFilter.withRefused(cursor, refused)));
             return refused;
         }
 
@@ -196,11 +193,10 @@ final class DelayedRows {
         changes.add(next.row());
         partition.commit(
                 new Log.Append(List.of(), Map.of(), changes, true),
-                then.after(
-                        end -> {
-                            state = next;
-                            then.done(end);
-                        }));
+                then.after(end -> {
+                    state = next;
+                    then.done(end);
+                }));
     }
 
     void get(DelayedId id, Callback<List<DelayedMessage>> then) {

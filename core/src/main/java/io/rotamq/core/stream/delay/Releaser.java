@@ -116,11 +116,10 @@ final class Releaser {
                 due,
                 end,
                 pages,
-                then.after(
-                        complete -> {
-                            behind = !complete;
-                            retry(then);
-                        }));
+                then.after(complete -> {
+                    behind = !complete;
+                    retry(then);
+                }));
     }
 
     private void retry(Callback<Boolean> then) {
@@ -137,15 +136,14 @@ final class Releaser {
                 again,
                 due.position,
                 MAX_RETRIED_PAGES,
-                then.after(
-                        complete -> {
-                            if (complete) {
-                                due.deferred = again.deferred;
-                                retry = null;
-                                retryAt = loop.now() + RETRY_MILLIS;
-                            }
-                            then.done(true);
-                        }));
+                then.after(complete -> {
+                    if (complete) {
+                        due.deferred = again.deferred;
+                        retry = null;
+                        retryAt = loop.now() + RETRY_MILLIS;
+                    }
+                    then.done(true);
+                }));
     }
 
     /** The result is whether the scan has reached the end. */
@@ -153,39 +151,36 @@ final class Releaser {
         scanDue(
                 scan.position,
                 end,
-                then.after(
-                        page -> {
-                            for (DelayedMessage message : page.messages()) {
-                                scan.position = message.id();
-                                if (!mayRelease()) {
-                                    then.done(false);
-                                    return;
-                                }
-                                offer(message, scan.deferred);
-                            }
-                            scan.position = Objects.requireNonNullElse(page.next(), end);
-                            if (page.next() == null || pages == 1) {
-                                then.done(page.next() == null);
-                            } else {
-                                advance(scan, end, pages - 1, then);
-                            }
-                        }));
+                then.after(page -> {
+                    for (DelayedMessage message : page.messages()) {
+                        scan.position = message.id();
+                        if (!mayRelease()) {
+                            then.done(false);
+                            return;
+                        }
+                        offer(message, scan.deferred);
+                    }
+                    scan.position = Objects.requireNonNullElse(page.next(), end);
+                    if (page.next() == null || pages == 1) {
+                        then.done(page.next() == null);
+                    } else {
+                        advance(scan, end, pages - 1, then);
+                    }
+                }));
     }
 
     private void scanDue(DelayedId from, DelayedId end, Callback<DelayedRows.Page> then) {
         rows.scan(
                 from,
                 end,
-                then.after(
-                        page -> {
-                            List<DelayedMessage> found = page.messages();
-                            if (found.isEmpty()
-                                    || found.getLast().id().due() <= rows.state().time()) {
-                                then.done(page);
-                            } else {
-                                rows.commitTime(then.after(_ -> then.done(page)));
-                            }
-                        }));
+                then.after(page -> {
+                    List<DelayedMessage> found = page.messages();
+                    if (found.isEmpty() || found.getLast().id().due() <= rows.state().time()) {
+                        then.done(page);
+                    } else {
+                        rows.commitTime(then.after(_ -> then.done(page)));
+                    }
+                }));
     }
 
     /** Publishes nothing more; what is published is still deleted. */
@@ -250,12 +245,11 @@ final class Releaser {
         List<DelayedMessage> batch = List.copyOf(deletable);
         rows.remove(
                 batch,
-                then.after(
-                        end -> {
-                            deletable.subList(0, batch.size()).clear();
-                            batch.forEach(this::forget);
-                            then.done(end);
-                        }));
+                then.after(end -> {
+                    deletable.subList(0, batch.size()).clear();
+                    batch.forEach(this::forget);
+                    then.done(end);
+                }));
     }
 
     void cancelled(DelayedMessage message) {

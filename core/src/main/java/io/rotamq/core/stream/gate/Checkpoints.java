@@ -88,15 +88,14 @@ final class Checkpoints {
         }
         log.getRows(
                 keys,
-                then.after(
-                        rows -> {
-                            for (Log.Row row : rows) {
-                                found.computeIfPresent(
-                                        Checkpoint.readName(GateRows.afterPrefix(row)),
-                                        (_, each) -> each.read(ByteBuffer.wrap(row.value())));
-                            }
-                            then.done(found);
-                        }));
+                then.after(rows -> {
+                    for (Log.Row row : rows) {
+                        found.computeIfPresent(
+                                Checkpoint.readName(GateRows.afterPrefix(row)),
+                                (_, each) -> each.read(ByteBuffer.wrap(row.value())));
+                    }
+                    then.done(found);
+                }));
     }
 
     /**
@@ -112,20 +111,18 @@ final class Checkpoints {
                 range,
                 1,
                 1,
-                then.after(
-                        rows -> {
-                            if (rows.isEmpty() || names.size() == MAX_GENERATIONS) {
-                                then.done(names);
-                                return;
-                            }
-                            names.add(Checkpoint.readName(GateRows.afterPrefix(rows.getFirst())));
-                            byte[] same = GateRows.PARKED.key(names.getLast(), 0).array();
-                            findWaiting(
-                                    new Log.RowRange(
-                                            Log.RowRange.withPrefix(same).to(), range.to()),
-                                    names,
-                                    then);
-                        }));
+                then.after(rows -> {
+                    if (rows.isEmpty() || names.size() == MAX_GENERATIONS) {
+                        then.done(names);
+                        return;
+                    }
+                    names.add(Checkpoint.readName(GateRows.afterPrefix(rows.getFirst())));
+                    byte[] same = GateRows.PARKED.key(names.getLast(), 0).array();
+                    findWaiting(
+                            new Log.RowRange(Log.RowRange.withPrefix(same).to(), range.to()),
+                            names,
+                            then);
+                }));
     }
 
     /** Makes the checkpoint part of the next append. */

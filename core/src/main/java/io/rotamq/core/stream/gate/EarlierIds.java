@@ -189,11 +189,10 @@ final class EarlierIds {
                 question.stream(),
                 question.partition(),
                 question.query(),
-                then.after(
-                        found -> {
-                            found.forEach(each -> repeats.set(question.records().get(each)));
-                            then.done(true);
-                        }));
+                then.after(found -> {
+                    found.forEach(each -> repeats.set(question.records().get(each)));
+                    then.done(true);
+                }));
     }
 
     private static long until(FormerStream stream) {

@@ -51,29 +51,24 @@ final class Gaps {
         scan(
                 stopped ? GateRows.STOPPED : GateRows.WAITING,
                 MAX_KEYS,
-                then.after(
-                        rows -> {
-                            if (!stopped) {
-                                state.oldestWait =
-                                        rows.isEmpty() ? Long.MAX_VALUE : since(rows.getFirst());
-                            }
-                            Stream<Log.Row> due =
-                                    rows.stream().filter(row -> stopped || since(row) <= cutoff);
-                            checkpoints(
-                                    due.map(Gaps::name).toList(),
-                                    then.after(all -> expire(all, cutoff, then)));
-                        }));
+                then.after(rows -> {
+                    if (!stopped) {
+                        state.oldestWait = rows.isEmpty() ? Long.MAX_VALUE : since(rows.getFirst());
+                    }
+                    Stream<Log.Row> due =
+                            rows.stream().filter(row -> stopped || since(row) <= cutoff);
+                    checkpoints(
+                            due.map(Gaps::name).toList(),
+                            then.after(all -> expire(all, cutoff, then)));
+                }));
     }
 
     private void expire(Collection<Checkpoint> due, long cutoff, Callback<Boolean> then) {
         readArrivals(
                 due.iterator(),
-                then.after(
-                        _ ->
-                                sequencer.releaseAll(
-                                        due.iterator(),
-                                        each -> sequencer.expire(each, cutoff),
-                                        then)));
+                then.after(_ ->
+                        sequencer.releaseAll(
+                                due.iterator(), each -> sequencer.expire(each, cutoff), then)));
     }
 
     /** Without them, a record would end its wait as early as the oldest that its key has had. */
@@ -171,15 +166,14 @@ final class Gaps {
         Callback.<GateRows, List<Log.Row>>all(
                 List.of(GateRows.STOPPED, GateRows.WAITING),
                 (kind, done) -> scan(kind, limit, done),
-                then.after(
-                        both ->
-                                checkpoints(
-                                        both.stream()
-                                                .flatMap(List::stream)
-                                                .limit(limit)
-                                                .map(Gaps::name)
-                                                .toList(),
-                                        then.after(found -> then.done(views(found))))));
+                then.after(both ->
+                        checkpoints(
+                                both.stream()
+                                        .flatMap(List::stream)
+                                        .limit(limit)
+                                        .map(Gaps::name)
+                                        .toList(),
+                                then.after(found -> then.done(views(found))))));
     }
 
     private void scan(GateRows index, int max, Callback<List<Log.Row>> then) {

@@ -73,12 +73,10 @@ final class GateAdmission {
                 state.ids,
                 Arrays.stream(entries).map(each -> each.record).toList(),
                 batch.now - options.window(),
-                then.after(
-                        repeats -> {
-                            repeats.stream()
-                                    .forEach(each -> entries[each].repeatsEarlierJob = true);
-                            readAndDecide(then);
-                        }));
+                then.after(repeats -> {
+                    repeats.stream().forEach(each -> entries[each].repeatsEarlierJob = true);
+                    readAndDecide(then);
+                }));
     }
 
     /** Reads the checkpoints that are not in memory all at once, and then decides in order. */
@@ -95,17 +93,16 @@ final class GateAdmission {
         }
         state.checkpoints.get(
                 absent,
-                then.after(
-                        read -> {
-                            Sequence options = rules.options.sequence();
-                            if (options != null
-                                    && options.generation() != null
-                                    && options.onGap() == OnGap.SKIP) {
-                                reboots.load(read, then.after(_ -> decide(read, then)));
-                            } else {
-                                decide(read, then);
-                            }
-                        }));
+                then.after(read -> {
+                    Sequence options = rules.options.sequence();
+                    if (options != null
+                            && options.generation() != null
+                            && options.onGap() == OnGap.SKIP) {
+                        reboots.load(read, then.after(_ -> decide(read, then)));
+                    } else {
+                        decide(read, then);
+                    }
+                }));
     }
 
     private void decide(Map<String, Checkpoint> read, Callback<Boolean> then) {

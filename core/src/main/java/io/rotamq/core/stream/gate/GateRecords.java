@@ -103,12 +103,11 @@ final class GateRecords {
     private static String quoted(String text) {
         StringBuilder out = new StringBuilder("\"");
         text.chars()
-                .forEach(
-                        each ->
-                                out.append(
-                                        each < ' ' || each == '"' || each == '\\'
-                                                ? "\\u%04x".formatted(each)
-                                                : (char) each));
+                .forEach(each ->
+                        out.append(
+                                each < ' ' || each == '"' || each == '\\'
+                                        ? "\\u%04x".formatted(each)
+                                        : (char) each));
         return out.append('"').toString();
     }
 

@@ -72,14 +72,13 @@ enum GateRows {
                 range,
                 PAGE_ROWS,
                 PAGE_BYTES,
-                then.after(
-                        rows -> {
-                            if (rows.isEmpty()) {
-                                then.done(true);
-                            } else {
-                                rows.forEach(each);
-                                forEach(log, range.after(rows.getLast()), each, then);
-                            }
-                        }));
+                then.after(rows -> {
+                    if (rows.isEmpty()) {
+                        then.done(true);
+                    } else {
+                        rows.forEach(each);
+                        forEach(log, range.after(rows.getLast()), each, then);
+                    }
+                }));
     }
 }

@@ -41,31 +41,29 @@ final class GateState {
                 RowTable.GATE.all(),
                 1,
                 1,
-                then.after(
-                        first -> {
-                            hasRows = !first.isEmpty();
-                            if (hasRows) {
-                                loadSequence(withIds);
-                            } else {
-                                then.done(true);
-                            }
-                        }));
+                then.after(first -> {
+                    hasRows = !first.isEmpty();
+                    if (hasRows) {
+                        loadSequence(withIds);
+                    } else {
+                        then.done(true);
+                    }
+                }));
     }
 
     private void loadSequence(Callback<Boolean> then) {
         log.getRows(
                 List.of(Totals.KEY),
-                then.after(
-                        rows -> {
-                            if (rows.isEmpty() || totals.read(rows.getFirst())) {
-                                checkpoints.load(then);
-                            } else {
-                                then.failed(
-                                        StreamException.unavailable(
-                                                "its checkpoints have a newer format: start the"
-                                                        + " version that wrote them"));
-                            }
-                        }));
+                then.after(rows -> {
+                    if (rows.isEmpty() || totals.read(rows.getFirst())) {
+                        checkpoints.load(then);
+                    } else {
+                        then.failed(
+                                StreamException.unavailable(
+                                        "its checkpoints have a newer format: start the"
+                                                + " version that wrote them"));
+                    }
+                }));
     }
 
     /** Adds all changes of state to their append. */

@@ -324,9 +324,8 @@ final class PartitionGate implements AppendFilter {
         step.run(
                 loaded,
                 batch,
-                ended.after(
-                        result ->
-                                commit(loaded, batch, job, ended.after(_ -> ended.done(result)))));
+                ended.after(result ->
+                        commit(loaded, batch, job, ended.after(_ -> ended.done(result)))));
     }
 
     private void commit(GateState loaded, GateBatch batch, Job<?> job, Callback<Long> then) {

@@ -47,11 +47,10 @@ final class Reboots {
         Callback.<String, List<String>>all(
                 List.copyOf(waiting.keySet()),
                 state.checkpoints::findWaiting,
-                then.after(
-                        names ->
-                                state.checkpoints.get(
-                                        names.stream().flatMap(List::stream).toList(),
-                                        then.after(found -> loaded(found.values(), read, then)))));
+                then.after(names ->
+                        state.checkpoints.get(
+                                names.stream().flatMap(List::stream).toList(),
+                                then.after(found -> loaded(found.values(), read, then)))));
     }
 
     private void loaded(

@@ -134,10 +134,8 @@ final class RecentIds {
         long placed = mark(id.high(), ~query.groupId());
         return !table.contains(placed, id.low(), since)
                 || LongStream.rangeClosed(1, Math.min(query.end(), MAX_PROBES))
-                        .anyMatch(
-                                back ->
-                                        table.contains(
-                                                placed, at(id.low(), query.end() - back), since));
+                        .anyMatch(back ->
+                                table.contains(placed, at(id.low(), query.end() - back), since));
     }
 
     /** Whether an id that is added now counts as stored by that time. */

@@ -70,24 +70,17 @@ final class Rejections {
         Callback.<Log.Row, Optional<Log.Row>>all(
                 rows,
                 (row, done) -> publish(row, options, done),
-                then.after(
-                        published ->
-                                gate.submit(
-                                        (state, batch, done) -> {
-                                            published.forEach(
-                                                    each ->
-                                                            each.ifPresent(
-                                                                    row ->
-                                                                            remove(
-                                                                                    row,
-                                                                                    state.totals,
-                                                                                    batch)));
-                                            done.done(
-                                                    !rows.isEmpty()
-                                                            && !published.contains(
-                                                                    Optional.empty()));
-                                        },
-                                        then)));
+                then.after(published ->
+                        gate.submit(
+                                (state, batch, done) -> {
+                                    published.forEach(each ->
+                                            each.ifPresent(
+                                                    row -> remove(row, state.totals, batch)));
+                                    done.done(
+                                            !rows.isEmpty()
+                                                    && !published.contains(Optional.empty()));
+                                },
+                                then)));
     }
 
     /** The result is the row if it is no longer needed. */

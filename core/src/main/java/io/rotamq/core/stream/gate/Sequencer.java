@@ -289,20 +289,18 @@ final class Sequencer {
                 checkpoint.parkedUpTo(Math.max(checkpoint.endOfRun() - 1, through)),
                 READ_ROWS,
                 READ_BYTES,
-                then.after(
-                        rows -> {
-                            for (Log.Row row : rows) {
-                                batch.parked.put(
-                                        new Parked(checkpoint.name, Checkpoint.numberOf(row)),
-                                        row.value());
-                            }
-                            if (!batch.parked.containsKey(new Parked(checkpoint.name, first))) {
-                                lose(checkpoint);
-                            }
-                            if (release(checkpoint, through, then)) {
-                                then.done(true);
-                            }
-                        }));
+                then.after(rows -> {
+                    for (Log.Row row : rows) {
+                        batch.parked.put(
+                                new Parked(checkpoint.name, Checkpoint.numberOf(row)), row.value());
+                    }
+                    if (!batch.parked.containsKey(new Parked(checkpoint.name, first))) {
+                        lose(checkpoint);
+                    }
+                    if (release(checkpoint, through, then)) {
+                        then.done(true);
+                    }
+                }));
     }
 
     private void unpark(Checkpoint checkpoint, StreamRecord record) {

@@ -80,15 +80,14 @@ public final class StreamGates {
 
     /** Any thread. */
     public void answer(Partition partition, IdQuery query, Callback<List<Integer>> then) {
-        context.loop.execute(
-                () -> {
-                    PartitionGate gate = gates.get(partition);
-                    if (gate == null) {
-                        then.failed(noGate(partition));
-                    } else {
-                        gate.answer(query, then);
-                    }
-                });
+        context.loop.execute(() -> {
+            PartitionGate gate = gates.get(partition);
+            if (gate == null) {
+                then.failed(noGate(partition));
+            } else {
+                gate.answer(query, then);
+            }
+        });
     }
 
     /** Ids that are stored after the callback may lie beyond the ends of this group. */
@@ -105,10 +104,8 @@ public final class StreamGates {
     public Map<GateFigure, Long> figures() {
         Map<GateFigure, Long> sums = new EnumMap<>(GateFigure.class);
         gates.values()
-                .forEach(
-                        gate ->
-                                gate.addFigures(
-                                        (figure, value) -> sums.merge(figure, value, Long::sum)));
+                .forEach(gate ->
+                        gate.addFigures((figure, value) -> sums.merge(figure, value, Long::sum)));
         if (!rules.options.isOn() && sums.values().stream().allMatch(value -> value == 0)) {
             return Map.of();
         }

@@ -27,13 +27,12 @@ public final class OperationQueue {
                             loop.execute(this::next);
                             then.failed(problem);
                         });
-        loop.execute(
-                () -> {
-                    queue.add(() -> operation.accept(ended));
-                    if (queue.size() == 1) {
-                        queue.element().run();
-                    }
-                });
+        loop.execute(() -> {
+            queue.add(() -> operation.accept(ended));
+            if (queue.size() == 1) {
+                queue.element().run();
+            }
+        });
     }
 
     private void next() {

@@ -42,11 +42,10 @@ public final class OwnedLog {
                     @Override
                     public void refused(Log.Refusal refusal) {
                         if (refusal instanceof Log.Refusal.Fenced(long owner)) {
-                            loop.execute(
-                                    () -> {
-                                        epoch = owner + 1;
-                                        takeover(then);
-                                    });
+                            loop.execute(() -> {
+                                epoch = owner + 1;
+                                takeover(then);
+                            });
                         } else {
                             answer.refused(refusal);
                         }
@@ -83,13 +82,12 @@ public final class OwnedLog {
     }
 
     private Callback<Long> watched(Log.Append append, Callback<Long> then) {
-        return then.after(
-                first -> {
-                    if (rowWatcher != null) {
-                        rowWatcher.accept(append.rows());
-                    }
-                    then.done(first);
-                });
+        return then.after(first -> {
+            if (rowWatcher != null) {
+                rowWatcher.accept(append.rows());
+            }
+            then.done(first);
+        });
     }
 
     /** Reports the changes of rows that are committed from now on, in order; null ends that. */

@@ -125,11 +125,10 @@ public final class Partition implements PartitionWriter {
                             then.failed(problem);
                         });
         log.takeover(
-                opened.after(
-                        logEnd -> {
-                            end = logEnd;
-                            trim(0, opened.after(_ -> loadRows(opened)));
-                        }));
+                opened.after(logEnd -> {
+                    end = logEnd;
+                    trim(0, opened.after(_ -> loadRows(opened)));
+                }));
     }
 
     private void loadRows(Callback<Long> then) {
@@ -139,16 +138,14 @@ public final class Partition implements PartitionWriter {
     private void readLast(Callback<Long> then) {
         recordAt(
                 Math.max(start, end - 1),
-                then.after(
-                        found -> {
-                            found.ifPresent(
-                                    last -> {
-                                        lastTime = last.time();
-                                        endPosition = last.position() + last.size();
-                                    });
-                            nextPosition = endPosition;
-                            then.done(end);
-                        }));
+                then.after(found -> {
+                    found.ifPresent(last -> {
+                        lastTime = last.time();
+                        endPosition = last.position() + last.size();
+                    });
+                    nextPosition = endPosition;
+                    then.done(end);
+                }));
     }
 
     /** Fails every append that is not with the log yet. */
@@ -388,16 +385,15 @@ public final class Partition implements PartitionWriter {
                 from,
                 FETCH_RECORDS,
                 size.begin(from, cache.capacity()),
-                then.after(
-                        entries -> {
-                            if (!entries.isEmpty()) {
-                                cache(
-                                        entries.getFirst().offset(),
-                                        entries.stream().map(Log.Entry::record).toList());
-                            }
-                            size.ended(entries.size());
-                            then.done(entries.size());
-                        }));
+                then.after(entries -> {
+                    if (!entries.isEmpty()) {
+                        cache(
+                                entries.getFirst().offset(),
+                                entries.stream().map(Log.Entry::record).toList());
+                    }
+                    size.ended(entries.size());
+                    then.done(entries.size());
+                }));
     }
 
     /** Caches records of this partition that were read from elsewhere than its log. */
@@ -456,12 +452,11 @@ public final class Partition implements PartitionWriter {
         start = Math.max(start, to);
         log.trim(
                 to,
-                then.after(
-                        first -> {
-                            start = Math.max(start, first);
-                            trimmedBefore = first;
-                            then.done(first);
-                        }));
+                then.after(first -> {
+                    start = Math.max(start, first);
+                    trimmedBefore = first;
+                    then.done(first);
+                }));
     }
 
     /**

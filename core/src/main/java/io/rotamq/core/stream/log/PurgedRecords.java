@@ -46,19 +46,17 @@ public final class PurgedRecords {
 
     private void load(Log.RowRange rest, Callback<Boolean> then) {
         Callback<List<Log.Row>> loaded =
-                then.after(
-                        rows -> {
-                            rows.forEach(
-                                    row ->
-                                            spans.put(
-                                                    ByteBuffer.wrap(row.key()).getLong(1),
-                                                    BitSet.valueOf(row.value())));
-                            if (rows.isEmpty()) {
-                                then.done(true);
-                            } else {
-                                load(rest.after(rows.getLast()), then);
-                            }
-                        });
+                then.after(rows -> {
+                    rows.forEach(row ->
+                            spans.put(
+                                    ByteBuffer.wrap(row.key()).getLong(1),
+                                    BitSet.valueOf(row.value())));
+                    if (rows.isEmpty()) {
+                        then.done(true);
+                    } else {
+                        load(rest.after(rows.getLast()), then);
+                    }
+                });
         log.scanRows(rest, PAGE_ROWS, Integer.MAX_VALUE, loaded);
     }
 
@@ -119,12 +117,11 @@ public final class PurgedRecords {
     /** Stores all that was added, also before a save that failed. */
     public void save(Callback<Long> then) {
         List<Log.RowChange> rows = new ArrayList<>();
-        spans.forEach(
-                (first, span) -> {
-                    if (unsaved.contains(first)) {
-                        rows.add(new Log.Row(key(first), span.toByteArray()));
-                    }
-                });
+        spans.forEach((first, span) -> {
+            if (unsaved.contains(first)) {
+                rows.add(new Log.Row(key(first), span.toByteArray()));
+            }
+        });
         if (rows.isEmpty()) {
             then.done(0L);
             return;
@@ -132,13 +129,12 @@ public final class PurgedRecords {
         long saved = revision;
         log.changeRows(
                 rows,
-                then.after(
-                        end -> {
-                            if (saved == revision) {
-                                unsaved.clear();
-                            }
-                            then.done(end);
-                        }));
+                then.after(end -> {
+                    if (saved == revision) {
+                        unsaved.clear();
+                    }
+                    then.done(end);
+                }));
     }
 
     /** Neither the log nor a parked job has a record before that offset any more. */
@@ -166,17 +162,14 @@ public final class PurgedRecords {
         partition.read(
                 skip(from),
                 max,
-                then.after(
-                        records -> {
-                            List<StreamRecord> left =
-                                    records.stream()
-                                            .filter(each -> !contains(each.offset()))
-                                            .toList();
-                            if (left.isEmpty() && !records.isEmpty()) {
-                                partition.readUnpurged(records.getLast().offset() + 1, max, then);
-                            } else {
-                                then.done(left);
-                            }
-                        }));
+                then.after(records -> {
+                    List<StreamRecord> left =
+                            records.stream().filter(each -> !contains(each.offset())).toList();
+                    if (left.isEmpty() && !records.isEmpty()) {
+                        partition.readUnpurged(records.getLast().offset() + 1, max, then);
+                    } else {
+                        then.done(left);
+                    }
+                }));
     }
 }

@@ -15,13 +15,12 @@ record RecordSearch(Partition partition, Predicate<StreamRecord> test, Callback<
         long probe = low + distance;
         partition.recordAt(
                 probe,
-                then.after(
-                        found -> {
-                            if (found.map(test::test).orElse(true)) {
-                                between(low, probe, step);
-                            } else {
-                                between(probe + 1, high, 4 * distance);
-                            }
-                        }));
+                then.after(found -> {
+                    if (found.map(test::test).orElse(true)) {
+                        between(low, probe, step);
+                    } else {
+                        between(probe + 1, high, 4 * distance);
+                    }
+                }));
     }
 }

@@ -111,11 +111,10 @@ final class RepeatFilter implements AppendFilter {
                     unswept,
                     SWEEP_ROWS,
                     SWEEP_BYTES,
-                    ended.after(
-                            page -> {
-                                sweep(page, batch);
-                                log.getRows(keys, read);
-                            }));
+                    ended.after(page -> {
+                        sweep(page, batch);
+                        log.getRows(keys, read);
+                    }));
         }
     }
 

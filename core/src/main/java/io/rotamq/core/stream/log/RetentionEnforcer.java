@@ -124,9 +124,8 @@ public final class RetentionEnforcer {
     private List<RecordRange> localRanges() {
         List<RecordRange> ranges = new ArrayList<>();
         local.values()
-                .forEach(
-                        index ->
-                                ranges.addAll(index.ranges(readers.acknowledged(index.partition))));
+                .forEach(index ->
+                        ranges.addAll(index.ranges(readers.acknowledged(index.partition))));
         return ranges;
     }
 
@@ -134,14 +133,13 @@ public final class RetentionEnforcer {
         Partition partition = index.partition;
         // A restored backup may refer to cold segments that have been deleted since.
         Callback<Long> skipMissing =
-                then.after(
-                        first -> {
-                            if (first > partition.start()) {
-                                trim(index, first, then);
-                            } else {
-                                then.done(first);
-                            }
-                        });
+                then.after(first -> {
+                    if (first > partition.start()) {
+                        trim(index, first, then);
+                    } else {
+                        then.done(first);
+                    }
+                });
         if (to > partition.start()) {
             partition.trim(to, then.after(_ -> index.readFirst(skipMissing)));
             readers.trimmed(partition);
@@ -239,12 +237,11 @@ public final class RetentionEnforcer {
             Partition partition = index.partition;
             // The progress is read last, since a seek may take it back during a search.
             Callback<Long> trim =
-                    then.after(
-                            kept ->
-                                    trim(
-                                            index,
-                                            Math.max(minOffset, finishedBefore(partition, kept)),
-                                            then));
+                    then.after(kept ->
+                            trim(
+                                    index,
+                                    Math.max(minOffset, finishedBefore(partition, kept)),
+                                    then));
             if (keptSince == Long.MAX_VALUE
                     || readers.acknowledged(partition) <= partition.start()) {
                 trim.done(keptSince == Long.MAX_VALUE ? Long.MAX_VALUE : 0);
@@ -328,11 +325,10 @@ public final class RetentionEnforcer {
         private void split(TimeIndex index, RecordRange range, Callback<Long> then) {
             index.split(
                     range,
-                    then.after(
-                            offset -> {
-                                reportDue = true;
-                                then.done(offset);
-                            }));
+                    then.after(offset -> {
+                        reportDue = true;
+                        then.done(offset);
+                    }));
         }
 
         /** Whatever precedes a certain removal in its partition ranks before it, and goes too. */

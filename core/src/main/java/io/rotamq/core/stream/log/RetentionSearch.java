@@ -23,14 +23,12 @@ record RetentionSearch(long now) {
         outdatedFuture(
                 index,
                 since,
-                then.after(
-                        outdated ->
-                                firstWithin(
-                                        index,
-                                        since,
-                                        minPosition,
-                                        then.after(
-                                                first -> then.done(Math.max(first, outdated))))));
+                then.after(outdated ->
+                        firstWithin(
+                                index,
+                                since,
+                                minPosition,
+                                then.after(first -> then.done(Math.max(first, outdated))))));
     }
 
     /**
@@ -46,20 +44,14 @@ record RetentionSearch(long now) {
         }
         partition.search(
                 record -> record.time() <= future,
-                then.after(
-                        offset ->
-                                partition.recordAt(
-                                        offset,
-                                        then.after(
-                                                next ->
-                                                        then.done(
-                                                                next.filter(
-                                                                                        record ->
-                                                                                                record
-                                                                                                                .time()
-                                                                                                        < since)
-                                                                                .isPresent()
-                                                                        ? offset
-                                                                        : 0L)))));
+                then.after(offset ->
+                        partition.recordAt(
+                                offset,
+                                then.after(next ->
+                                        then.done(
+                                                next.filter(record -> record.time() < since)
+                                                                .isPresent()
+                                                        ? offset
+                                                        : 0L)))));
     }
 }

@@ -72,11 +72,10 @@ public final class StreamIds {
                 RowTable.STREAM_ID.all(),
                 Integer.MAX_VALUE,
                 Integer.MAX_VALUE,
-                then.after(
-                        rows -> {
-                            spans = rows.stream().map(Span::of).toList();
-                            then.done(true);
-                        }));
+                then.after(rows -> {
+                    spans = rows.stream().map(Span::of).toList();
+                    then.done(true);
+                }));
     }
 
     long at(long offset, long declared) {

@@ -61,16 +61,14 @@ final class TimeIndex {
         entries.headMap(start).clear();
         read(
                 start,
-                then.after(
-                        offset -> {
-                            head =
-                                    entries.getOrDefault(
-                                            offset,
-                                            new Entry(
-                                                    partition.lastTime(), partition.endPosition()));
-                            headEverRead = true;
-                            then.done(offset);
-                        }));
+                then.after(offset -> {
+                    head =
+                            entries.getOrDefault(
+                                    offset,
+                                    new Entry(partition.lastTime(), partition.endPosition()));
+                    headEverRead = true;
+                    then.done(offset);
+                }));
     }
 
     /** Makes a range end at this offset, in place of the previous acknowledged end. */
@@ -83,14 +81,13 @@ final class TimeIndex {
         }
         read(
                 offset,
-                then.after(
-                        found -> {
-                            if (acknowledgedEntry > partition.start()) {
-                                entries.remove(acknowledgedEntry);
-                            }
-                            acknowledgedEntry = offset;
-                            then.done(found);
-                        }));
+                then.after(found -> {
+                    if (acknowledgedEntry > partition.start()) {
+                        entries.remove(acknowledgedEntry);
+                    }
+                    acknowledgedEntry = offset;
+                    then.done(found);
+                }));
     }
 
     /** Halves a range of at least two records. */
@@ -105,15 +102,12 @@ final class TimeIndex {
         }
         partition.recordAt(
                 offset,
-                then.after(
-                        found -> {
-                            found.ifPresent(
-                                    record ->
-                                            entries.put(
-                                                    record.offset(),
-                                                    new Entry(record.time(), record.position())));
-                            then.done(found.map(StreamRecord::offset).orElse(offset));
-                        }));
+                then.after(found -> {
+                    found.ifPresent(record ->
+                            entries.put(
+                                    record.offset(), new Entry(record.time(), record.position())));
+                    then.done(found.map(StreamRecord::offset).orElse(offset));
+                }));
     }
 
     /** The retained records, divided at each entry. */

@@ -104,10 +104,8 @@ public final class Catalog {
     public Optional<GroupDefinition> reserving(SubscriptionFilter name) {
         return streams.values().stream()
                 .flatMap(stream -> stream.groups().stream())
-                .filter(
-                        each ->
-                                each.share().equals(name.shareName())
-                                        && each.otherNames().contains(name))
+                .filter(each ->
+                        each.share().equals(name.shareName()) && each.otherNames().contains(name))
                 .findFirst();
     }
 
@@ -137,19 +135,16 @@ public final class Catalog {
         // A stream that the broker has made for the topic is never replaced.
         return !stream.key().equals(DefaultDeadLetters.KEY)
                 && streams.values().stream()
-                        .anyMatch(
-                                sender ->
-                                        (deadLetterTopics(sender).contains(topic)
-                                                        || sender.gate().rejects(topic))
-                                                && sender.overlaps(stream));
+                        .anyMatch(sender ->
+                                (deadLetterTopics(sender).contains(topic)
+                                                || sender.gate().rejects(topic))
+                                        && sender.overlaps(stream));
     }
 
     private boolean keepsAny(StreamDefinition stream, List<TopicName> topics) {
         return topics.stream()
-                .anyMatch(
-                        topic ->
-                                stream.captures(topic)
-                                        && capturing(topic).equals(Optional.of(stream)));
+                .anyMatch(topic ->
+                        stream.captures(topic) && capturing(topic).equals(Optional.of(stream)));
     }
 
     /** The stream of a durable group. */
@@ -216,15 +211,12 @@ public final class Catalog {
     /** Records that a group has imported its backlog, unless it has been deleted. */
     public Catalog withImported(SubscriptionFilter group, long id) {
         return serving(group)
-                .flatMap(
-                        stream ->
-                                stream.group(id)
-                                        .map(
-                                                each ->
-                                                        stream.with(
-                                                                each.withBacklog(
-                                                                        GroupDefinition.Backlog
-                                                                                .IMPORTED))))
+                .flatMap(stream ->
+                        stream.group(id)
+                                .map(each ->
+                                        stream.with(
+                                                each.withBacklog(
+                                                        GroupDefinition.Backlog.IMPORTED))))
                 .map(this::with)
                 .orElse(this);
     }

@@ -116,10 +116,8 @@ public record StreamDefinition(
     /** Whether some topic is captured by both. */
     public boolean overlaps(StreamDefinition other) {
         return topics.stream()
-                .anyMatch(
-                        own ->
-                                other.topics.stream()
-                                        .anyMatch(each -> TopicFilters.overlap(own, each)));
+                .anyMatch(own ->
+                        other.topics.stream().anyMatch(each -> TopicFilters.overlap(own, each)));
     }
 
     public Optional<GroupDefinition> group(long subscriptionId) {

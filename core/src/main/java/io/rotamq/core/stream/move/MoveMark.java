@@ -41,12 +41,11 @@ public record MoveMark(State state, int moves, int target, long seal) {
     public static void read(OwnedLog log, Callback<MoveMark> then) {
         log.getRows(
                 List.of(KEY),
-                then.after(
-                        rows ->
-                                then.done(
-                                        rows.isEmpty()
-                                                ? NONE
-                                                : decode(new Decoder(rows.getFirst().value())))));
+                then.after(rows ->
+                        then.done(
+                                rows.isEmpty()
+                                        ? NONE
+                                        : decode(new Decoder(rows.getFirst().value())))));
     }
 
     private static MoveMark decode(Decoder in) {

@@ -94,18 +94,15 @@ public final class MoveSource {
     private void begin(long id, long end, byte[] last, long seal, Callback<Encoder> then) {
         Partition served = owner.partition();
         Callback<List<Log.Entry>> compare =
-                then.after(
-                        found -> {
-                            boolean resumes =
-                                    found.stream()
-                                            .anyMatch(
-                                                    each ->
-                                                            each.offset() == end - 1
-                                                                    && Arrays.equals(
-                                                                            each.record(), last));
-                            copy = new Copy(id, resumes ? end : 0);
-                            then.done(new Encoder().number(seal).flag(resumes));
-                        });
+                then.after(found -> {
+                    boolean resumes =
+                            found.stream()
+                                    .anyMatch(each ->
+                                            each.offset() == end - 1
+                                                    && Arrays.equals(each.record(), last));
+                    copy = new Copy(id, resumes ? end : 0);
+                    then.done(new Encoder().number(seal).flag(resumes));
+                });
         (served == null ? log : served.log())
                 .changeRows(
                         List.of(BARRIER),
@@ -147,32 +144,24 @@ public final class MoveSource {
                 current.offset,
                 PAGE_RECORDS,
                 PAGE_BYTES,
-                then.after(
-                        entries -> {
-                            long first =
-                                    entries.isEmpty()
-                                            ? current.offset
-                                            : entries.getFirst().offset();
-                            current.offset = first + entries.size();
-                            Page page =
-                                    new Page(
-                                            first,
-                                            entries.stream().map(Log.Entry::record).toList(),
-                                            rows.changes());
-                            Callback<Long> more =
-                                    then.after(
-                                            id ->
-                                                    then.done(
-                                                            page.with(
-                                                                    List.of(), id, MovePage.MORE)));
-                            if (!rows.complete() || !(entries.isEmpty() || current.offset >= end)) {
-                                more.done(seal);
-                            } else if (served != null) {
-                                owner.seal(more);
-                            } else {
-                                readState(current, page, seal, then);
-                            }
-                        }));
+                then.after(entries -> {
+                    long first = entries.isEmpty() ? current.offset : entries.getFirst().offset();
+                    current.offset = first + entries.size();
+                    Page page =
+                            new Page(
+                                    first,
+                                    entries.stream().map(Log.Entry::record).toList(),
+                                    rows.changes());
+                    Callback<Long> more =
+                            then.after(id -> then.done(page.with(List.of(), id, MovePage.MORE)));
+                    if (!rows.complete() || !(entries.isEmpty() || current.offset >= end)) {
+                        more.done(seal);
+                    } else if (served != null) {
+                        owner.seal(more);
+                    } else {
+                        readState(current, page, seal, then);
+                    }
+                }));
     }
 
     private record Page(long first, List<byte[]> records, List<Log.RowChange> rows) {
@@ -185,17 +174,13 @@ public final class MoveSource {
         log.readState(
                 current.stateFrom,
                 PAGE_BYTES,
-                then.after(
-                        state -> {
-                            if (state.isEmpty()) {
-                                log.trim(
-                                        0,
-                                        then.after(
-                                                start -> then.done(page.with(state, seal, start))));
-                            } else {
-                                current.stateFrom = state.getLast().nextKey();
-                                then.done(page.with(state, seal, MovePage.MORE));
-                            }
-                        }));
+                then.after(state -> {
+                    if (state.isEmpty()) {
+                        log.trim(0, then.after(start -> then.done(page.with(state, seal, start))));
+                    } else {
+                        current.stateFrom = state.getLast().nextKey();
+                        then.done(page.with(state, seal, MovePage.MORE));
+                    }
+                }));
     }
 }

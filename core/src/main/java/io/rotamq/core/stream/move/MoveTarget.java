@@ -51,15 +51,14 @@ public final class MoveTarget {
     public void run(MoveMark mark, OperationQueue turns, Callback<MoveMark> then) {
         log.startAt(
                 0,
-                then.after(
-                        logEnd -> {
-                            end = logEnd;
-                            log.read(
-                                    Math.max(0, end - 1),
-                                    1,
-                                    1,
-                                    then.after(last -> begin(last, mark, turns, then)));
-                        }));
+                then.after(logEnd -> {
+                    end = logEnd;
+                    log.read(
+                            Math.max(0, end - 1),
+                            1,
+                            1,
+                            then.after(last -> begin(last, mark, turns, then)));
+                }));
     }
 
     private void begin(
@@ -67,25 +66,22 @@ public final class MoveTarget {
         byte[] record = last.isEmpty() ? new byte[0] : last.getFirst().record();
         source.ask(
                 out -> out.number(MoveSource.BEGIN).number(id).number(end).bytes(record),
-                then.after(
-                        in -> {
-                            long seal = in.number();
-                            if (mark.is(MoveMark.State.ARRIVED, moves)
-                                    && (seal == mark.seal() || seal == MoveMark.EMPTY_SEAL)) {
-                                then.done(mark);
-                                return;
-                            }
-                            Log.Row receiving =
-                                    new MoveMark(MoveMark.State.RECEIVING, moves, 0, 0).row();
-                            log.clear(
-                                    !in.flag(),
-                                    receiving,
-                                    then.after(
-                                            logEnd -> {
-                                                end = logEnd;
-                                                copy(seal != 0, turns, then);
-                                            }));
-                        }));
+                then.after(in -> {
+                    long seal = in.number();
+                    if (mark.is(MoveMark.State.ARRIVED, moves)
+                            && (seal == mark.seal() || seal == MoveMark.EMPTY_SEAL)) {
+                        then.done(mark);
+                        return;
+                    }
+                    Log.Row receiving = new MoveMark(MoveMark.State.RECEIVING, moves, 0, 0).row();
+                    log.clear(
+                            !in.flag(),
+                            receiving,
+                            then.after(logEnd -> {
+                                end = logEnd;
+                                copy(seal != 0, turns, then);
+                            }));
+                }));
     }
 
     private void copy(boolean sealed, OperationQueue turns, Callback<MoveMark> then) {
@@ -101,21 +97,19 @@ public final class MoveTarget {
     private void copyUntil(Predicate<MovePage> goal, Callback<MovePage> then) {
         source.ask(
                 out -> out.number(MoveSource.NEXT).number(id),
-                then.after(
-                        in -> {
-                            MovePage page = MovePage.read(in);
-                            store(
-                                    page,
-                                    then.after(
-                                            _ -> {
-                                                source.copied(end);
-                                                if (goal.test(page)) {
-                                                    then.done(page);
-                                                } else {
-                                                    copyUntil(goal, then);
-                                                }
-                                            }));
-                        }));
+                then.after(in -> {
+                    MovePage page = MovePage.read(in);
+                    store(
+                            page,
+                            then.after(_ -> {
+                                source.copied(end);
+                                if (goal.test(page)) {
+                                    then.done(page);
+                                } else {
+                                    copyUntil(goal, then);
+                                }
+                            }));
+                }));
     }
 
     /** After the seal even a nearly full disk takes it, or workers could free no space. */
@@ -123,11 +117,10 @@ public final class MoveTarget {
         if (page.first() > end) {
             log.startAt(
                     page.first(),
-                    then.after(
-                            logEnd -> {
-                                end = logEnd;
-                                store(page, then);
-                            }));
+                    then.after(logEnd -> {
+                        end = logEnd;
+                        store(page, then);
+                    }));
             return;
         }
         end += page.records().size();
@@ -142,11 +135,9 @@ public final class MoveTarget {
     private void finish(MovePage last, Callback<MoveMark> then) {
         MoveMark arrived = new MoveMark(MoveMark.State.ARRIVED, moves, 0, last.seal());
         Callback<Long> mark =
-                then.after(
-                        _ ->
-                                log.changeRows(
-                                        List.of(arrived.row()),
-                                        then.after(_ -> then.done(arrived))));
+                then.after(_ ->
+                        log.changeRows(
+                                List.of(arrived.row()), then.after(_ -> then.done(arrived))));
         if (last.start() > end) {
             log.startAt(last.start(), mark);
         } else {

@@ -61,14 +61,11 @@ final class RowCopy {
                 range,
                 maxBytes / CHANGE_OVERHEAD,
                 maxBytes,
-                then.after(
-                        rows -> {
-                            unscanned = rows.isEmpty() ? null : range.after(rows.getLast());
-                            rows.stream()
-                                    .filter(row -> !MoveMark.isMark(row))
-                                    .forEach(changes::add);
-                            then.done(new Part(changes, drained && rows.isEmpty()));
-                        }));
+                then.after(rows -> {
+                    unscanned = rows.isEmpty() ? null : range.after(rows.getLast());
+                    rows.stream().filter(row -> !MoveMark.isMark(row)).forEach(changes::add);
+                    then.done(new Part(changes, drained && rows.isEmpty()));
+                }));
     }
 
     private static int size(Log.RowChange change) {

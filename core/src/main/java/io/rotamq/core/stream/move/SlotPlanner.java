@@ -90,11 +90,10 @@ public record SlotPlanner(int count, int limit, int nodes) {
     private List<Place> place(StreamDefinition stream, Catalog catalog) {
         List<Integer> chosen =
                 continued(stream, catalog)
-                        .orElseGet(
-                                () ->
-                                        follows(stream)
-                                                ? List.of(followed(stream, catalog))
-                                                : choose(stream, List.of(), catalog));
+                        .orElseGet(() ->
+                                follows(stream)
+                                        ? List.of(followed(stream, catalog))
+                                        : choose(stream, List.of(), catalog));
         return stream.indexes().stream()
                 .map(each -> Place.in(chosen.get(each % chosen.size())))
                 .toList();
@@ -104,13 +103,12 @@ public record SlotPlanner(int count, int limit, int nodes) {
     private Optional<List<Integer>> continued(StreamDefinition stream, Catalog catalog) {
         return Optional.ofNullable(catalog.reservedStreams().get(stream.name()))
                 .flatMap(group -> catalog.serving(group.group()))
-                .map(
-                        old ->
-                                places(old, count).stream()
-                                        .map(Place::slot)
-                                        .distinct()
-                                        .limit(Math.max(1, stream.slots().wanted()))
-                                        .toList())
+                .map(old ->
+                        places(old, count).stream()
+                                .map(Place::slot)
+                                .distinct()
+                                .limit(Math.max(1, stream.slots().wanted()))
+                                .toList())
                 .filter(slots -> !slots.isEmpty());
     }
 

@@ -49,10 +49,8 @@ final class FeedbackCodec {
     static Feedback read(Decoder in) {
         long groupId = in.number();
         List<Settlement> all =
-                in.list(
-                        () ->
-                                new Settlement(
-                                        in.number(), in.number(), in.constant(KINDS).result()));
+                in.list(() ->
+                        new Settlement(in.number(), in.number(), in.constant(KINDS).result()));
         List<Allowance> allowances = in.list(() -> readAllowance(in));
         while (in.hasMore()) {
             int index = in.integer();

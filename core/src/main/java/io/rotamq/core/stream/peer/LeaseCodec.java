@@ -47,10 +47,8 @@ final class LeaseCodec {
                 new LeaseReport.Term(in.number(), in.number(), in.number()),
                 readMark(in),
                 in.list(() -> readName(in)),
-                in.list(
-                        () ->
-                                new LeaseReport.Result(
-                                        readName(in), AttemptCodec.readJobResult(in))));
+                in.list(() ->
+                        new LeaseReport.Result(readName(in), AttemptCodec.readJobResult(in))));
     }
 
     static void write(Encoder out, LeaseConfirmed message) {

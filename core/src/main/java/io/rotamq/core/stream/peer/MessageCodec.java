@@ -267,10 +267,8 @@ final class MessageCodec {
         Workers workers =
                 new Workers(
                         in.number(),
-                        in.list(
-                                () ->
-                                        new WorkerInfo(
-                                                in.number(), in.text(), in.list(in::text), false)),
+                        in.list(() ->
+                                new WorkerInfo(in.number(), in.text(), in.list(in::text), false)),
                         in.list(in::number),
                         in.list(() -> new HeldKey(in.integer(), in.text())),
                         in.flag(),

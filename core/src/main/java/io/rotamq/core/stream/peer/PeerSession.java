@@ -46,13 +46,12 @@ final class PeerSession implements StreamPeer {
         MessageCodec.write(out.number(stream), message);
         byte[] frame = out.toBytes();
         bytes.addAndGet(frame.length);
-        loop.execute(
-                () -> {
-                    if (!closed) {
-                        unsent.add(withHeader(frame, ++sequence));
-                        transmit();
-                    }
-                });
+        loop.execute(() -> {
+            if (!closed) {
+                unsent.add(withHeader(frame, ++sequence));
+                transmit();
+            }
+        });
     }
 
     @Override

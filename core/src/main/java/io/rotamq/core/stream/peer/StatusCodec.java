@@ -102,11 +102,9 @@ public final class StatusCodec {
                 partitions,
                 groups.stream()
                         .flatMap(Optional::stream)
-                        .map(
-                                each ->
-                                        each.with(
-                                                jobs.getOrDefault(
-                                                        each.definition().id(), JobStatus.NONE)))
+                        .map(each ->
+                                each.with(
+                                        jobs.getOrDefault(each.definition().id(), JobStatus.NONE)))
                         .toList(),
                 List.of(),
                 gate,
@@ -127,15 +125,14 @@ public final class StatusCodec {
     private static Optional<GroupStatus> withFailing(
             Optional<GroupStatus> group, List<Failing> byPartition) {
         Iterator<Failing> failing = byPartition.iterator();
-        return group.map(
-                each ->
-                        new GroupStatus(
-                                each.definition(),
-                                each.workers(),
-                                each.partitions().stream()
-                                        .map(progress -> progress.with(failing.next()))
-                                        .toList(),
-                                each.counts()));
+        return group.map(each ->
+                new GroupStatus(
+                        each.definition(),
+                        each.workers(),
+                        each.partitions().stream()
+                                .map(progress -> progress.with(failing.next()))
+                                .toList(),
+                        each.counts()));
     }
 
     private static void writeFailing(Encoder out, Failing failing) {
@@ -172,23 +169,17 @@ public final class StatusCodec {
         return new JobStatus(
                 in.number(),
                 in.number(),
-                in.list(
-                        () ->
-                                new JobStatus.RunningJob(
-                                        in.integer(),
-                                        in.number(),
-                                        in.flag() ? in.text() : null,
-                                        in.text(),
-                                        in.integer(),
-                                        in.number())),
-                in.list(
-                        () ->
-                                new JobStatus.WorkerJobs(
-                                        in.text(),
-                                        in.integer(),
-                                        in.number(),
-                                        in.flag(),
-                                        in.flag())),
+                in.list(() ->
+                        new JobStatus.RunningJob(
+                                in.integer(),
+                                in.number(),
+                                in.flag() ? in.text() : null,
+                                in.text(),
+                                in.integer(),
+                                in.number())),
+                in.list(() ->
+                        new JobStatus.WorkerJobs(
+                                in.text(), in.integer(), in.number(), in.flag(), in.flag())),
                 List.of(),
                 0,
                 List.of());
@@ -272,10 +263,8 @@ public final class StatusCodec {
     }
 
     private static List<PartitionStatus> readPartitions(Decoder in, @Nullable String leader) {
-        return in.list(
-                () ->
-                        new PartitionStatus(
-                                in.integer(), in.number(), in.number(), in.number(), leader));
+        return in.list(() ->
+                new PartitionStatus(in.integer(), in.number(), in.number(), in.number(), leader));
     }
 
     private static Optional<GroupStatus> readGroup(Decoder in, StreamDefinition stream) {

@@ -128,17 +128,16 @@ public final class StreamPeers {
         @Nullable String[] earlierLeaders = lastLeaders.clone();
         Arrays.fill(epochs, 0);
         Arrays.fill(leaders, null);
-        claims.forEach(
-                (node, claimed) -> {
-                    for (int i = 0; i < epochs.length; i++) {
-                        if (claimed.get(i) > epochs[i]
-                                && !overtaken.contains(new Claim(node, i, claimed.get(i)))) {
-                            epochs[i] = claimed.get(i);
-                            leaders[i] = peers.get(node);
-                            lastLeaders[i] = node;
-                        }
-                    }
-                });
+        claims.forEach((node, claimed) -> {
+            for (int i = 0; i < epochs.length; i++) {
+                if (claimed.get(i) > epochs[i]
+                        && !overtaken.contains(new Claim(node, i, claimed.get(i)))) {
+                    epochs[i] = claimed.get(i);
+                    leaders[i] = peers.get(node);
+                    lastLeaders[i] = node;
+                }
+            }
+        });
         distinctLeaders = Arrays.stream(leaders).filter(Objects::nonNull).distinct().toList();
         for (int i = 0; i < epochs.length; i++) {
             String earlier = earlierLeaders[i];

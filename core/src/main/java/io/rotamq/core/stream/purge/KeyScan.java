@@ -136,10 +136,9 @@ final class KeyScan {
         String stream = added.getOrDefault(DeadLetters.ORIGINAL_STREAM, "");
         String group = added.getOrDefault("dead-letter-subscription", "");
         return request.origins().stream()
-                        .anyMatch(
-                                each ->
-                                        each.covers(stream, record.time())
-                                                || each.covers(group, record.time()))
+                        .anyMatch(each ->
+                                each.covers(stream, record.time())
+                                        || each.covers(group, record.time()))
                 && request.key().equals(originalKey(record, added));
     }
 

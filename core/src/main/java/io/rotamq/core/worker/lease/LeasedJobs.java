@@ -104,12 +104,10 @@ final class LeasedJobs {
         List<Job> jobs = unsaved.get(confirmation.partition());
         if (jobs != null) {
             Set<Long> excepted = Set.copyOf(confirmation.unsaved());
-            jobs.removeIf(
-                    job ->
-                            job.report < confirmation.mark().report()
-                                    && !job.result.isLoss()
-                                    && (excepted.isEmpty()
-                                            || !excepted.contains(job.name.offset())));
+            jobs.removeIf(job ->
+                    job.report < confirmation.mark().report()
+                            && !job.result.isLoss()
+                            && (excepted.isEmpty() || !excepted.contains(job.name.offset())));
         }
     }
 

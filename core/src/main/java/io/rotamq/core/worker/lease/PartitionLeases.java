@@ -210,12 +210,11 @@ public final class PartitionLeases {
     public Stream<OfflineWorker> away(long now) {
         return leases.entrySet().stream()
                 .filter(each -> now >= each.getValue().connectedUntil)
-                .map(
-                        each ->
-                                new OfflineWorker(
-                                        each.getKey(),
-                                        each.getValue().clientId,
-                                        Math.max(now, each.getValue().promisedUntil) - now));
+                .map(each ->
+                        new OfflineWorker(
+                                each.getKey(),
+                                each.getValue().clientId,
+                                Math.max(now, each.getValue().promisedUntil) - now));
     }
 
     /** Rises with every change that is worth saving. */
@@ -233,15 +232,14 @@ public final class PartitionLeases {
             size += 3 * Long.BYTES + Integer.BYTES + lease.clientId.getBytes(UTF_8).length;
         }
         ByteBuffer out = ByteBuffer.allocate(size).putLong(generation).putInt(leases.size());
-        leases.forEach(
-                (worker, lease) -> {
-                    byte[] clientId = lease.clientId.getBytes(UTF_8);
-                    out.putLong(worker)
-                            .putLong(lease.connection)
-                            .putLong(lease.duration)
-                            .putInt(clientId.length)
-                            .put(clientId);
-                });
+        leases.forEach((worker, lease) -> {
+            byte[] clientId = lease.clientId.getBytes(UTF_8);
+            out.putLong(worker)
+                    .putLong(lease.connection)
+                    .putLong(lease.duration)
+                    .putInt(clientId.length)
+                    .put(clientId);
+        });
         return out.array();
     }
 

@@ -112,12 +112,11 @@ public final class WorkerLease {
         this.renewals =
                 new Renewals(host.rules().lease().partitions(), now, host.rules().lease().usable());
         this.unrenewedSince = now;
-        results.forEach(
-                (name, result) -> {
-                    if (renewals.has(name.partition())) {
-                        jobs.ended(jobs.add(name, null, now), result, 0, 0);
-                    }
-                });
+        results.forEach((name, result) -> {
+            if (renewals.has(name.partition())) {
+                jobs.ended(jobs.add(name, null, now), result, 0, 0);
+            }
+        });
         for (JobName name : claim.begun()) {
             if (!results.containsKey(name)) {
                 jobs.add(name, null, now).stop = !renewals.has(name.partition());
@@ -294,10 +293,9 @@ public final class WorkerLease {
         return host.rules().lease().duration() > 0
                 && renewals.hasLapsed(partition, loop.now())
                 && jobs.running().stream()
-                        .anyMatch(
-                                job ->
-                                        job.name.partition() == partition
-                                                && job.report >= confirmation.mark().report());
+                        .anyMatch(job ->
+                                job.name.partition() == partition
+                                        && job.report >= confirmation.mark().report());
     }
 
     private void sendWithheld(int partition) {

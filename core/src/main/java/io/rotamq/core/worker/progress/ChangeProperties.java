@@ -70,11 +70,10 @@ public final class ChangeProperties {
         return formerStreams.stream()
                 .filter(each -> StreamIds.belongsTo(job.id().stream(), each.id()))
                 .findFirst()
-                .or(
-                        () ->
-                                formerStreams.stream()
-                                        .filter(each -> job.time() <= each.sealedAt())
-                                        .findFirst());
+                .or(() ->
+                        formerStreams.stream()
+                                .filter(each -> job.time() <= each.sealedAt())
+                                .findFirst());
     }
 
     private String ends() {

@@ -101,11 +101,10 @@ public final class PartitionProgress {
                 .log()
                 .getRows(
                         List.of(key(group.groupId)),
-                        then.after(
-                                rows -> {
-                                    rows.forEach(row -> done = DoneJobs.decode(row.value()));
-                                    then.done(true);
-                                }));
+                        then.after(rows -> {
+                            rows.forEach(row -> done = DoneJobs.decode(row.value()));
+                            then.done(true);
+                        }));
     }
 
     /** A seek or a replay has replaced the cursor. */

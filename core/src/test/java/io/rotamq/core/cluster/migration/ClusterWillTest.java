@@ -202,12 +202,11 @@ class ClusterWillTest {
             new ClusterClient(world.box("n1").node, 0, "a").connect(100, 1, false, will(0));
             world.settle();
             List<String> records = new ArrayList<>();
-            world.registries.observe(
-                    change -> {
-                        if (change instanceof Registry.Change.Written(var entry)) {
-                            records.add(entry.value());
-                        }
-                    });
+            world.registries.observe(change -> {
+                if (change instanceof Registry.Change.Written(var entry)) {
+                    records.add(entry.value());
+                }
+            });
             ClusterWorld.Box killed = world.box("n1");
             world.kill("n1");
             world.restart("n1", killed);

@@ -366,13 +366,12 @@ class ForwardingGapTest {
                 () -> {
                     world.links.jam("n2", "n1");
                     publish(1, "1");
-                    world.links.lose(
-                            frame -> {
-                                if (frame instanceof Frame.Session) {
-                                    world.box("n1").registry.partition();
-                                }
-                                return false;
-                            });
+                    world.links.lose(frame -> {
+                        if (frame instanceof Frame.Session) {
+                            world.box("n1").registry.partition();
+                        }
+                        return false;
+                    });
                 });
         world.links.lose(null);
         world.links.release("n2", "n1");

@@ -122,10 +122,8 @@ class InterruptedTransferTest {
         world.pass(20_000);
         assertThat(last.connack.reasonCode()).isEqualTo(ReasonCode.SUCCESS);
         assertThat(connections)
-                .filteredOn(
-                        each ->
-                                each.connack != null
-                                        && each.connack.reasonCode() == ReasonCode.SUCCESS)
+                .filteredOn(each ->
+                        each.connack != null && each.connack.reasonCode() == ReasonCode.SUCCESS)
                 .allMatch(each -> each.connack.sessionPresent(), "session present");
         List<String> all = connections.stream().flatMap(each -> each.received.stream()).toList();
         assertThat(all).filteredOn(text -> !text.endsWith("!")).doesNotHaveDuplicates();
@@ -156,31 +154,29 @@ class InterruptedTransferTest {
     @ParameterizedTest
     @EnumSource
     void aSessionThatItsClientFetchesLosesNothing(Fault fault) {
-        forEachSeed(
-                () -> {
-                    connect("n2");
-                    world.work(random.nextInt(24));
-                    inject(fault);
-                });
+        forEachSeed(() -> {
+            connect("n2");
+            world.work(random.nextInt(24));
+            inject(fault);
+        });
     }
 
     @ParameterizedTest
     @EnumSource
     void aSessionThatAStoppingNodeOffersLosesNothing(Fault fault) {
-        forEachSeed(
-                () -> {
-                    for (int shard = 0; shard < 2; shard++) {
-                        world.box("n1").shard(shard).handOver();
-                    }
-                    world.work(random.nextInt(24));
-                    inject(fault);
-                    if (fault == Fault.ALL_BUT_THE_SOURCE) {
-                        ClusterWorld.Box stopped = world.box("n1");
-                        world.stop("n1");
-                        world.restart("n1", stopped);
-                        world.pass(100);
-                    }
-                });
+        forEachSeed(() -> {
+            for (int shard = 0; shard < 2; shard++) {
+                world.box("n1").shard(shard).handOver();
+            }
+            world.work(random.nextInt(24));
+            inject(fault);
+            if (fault == Fault.ALL_BUT_THE_SOURCE) {
+                ClusterWorld.Box stopped = world.box("n1");
+                world.stop("n1");
+                world.restart("n1", stopped);
+                world.pass(100);
+            }
+        });
     }
 
     @Test

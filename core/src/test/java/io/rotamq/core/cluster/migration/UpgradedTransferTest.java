@@ -93,11 +93,9 @@ class UpgradedTransferTest {
         assertThat(world.dropped()).isZero();
         List<String> keys = new ArrayList<>();
         stores.values()
-                .forEach(
-                        store ->
-                                store.forEach(
-                                        Store.Kind.META,
-                                        (key, _) -> keys.add(new String(key, UTF_8))));
+                .forEach(store ->
+                        store.forEach(
+                                Store.Kind.META, (key, _) -> keys.add(new String(key, UTF_8))));
         assertThat(keys).noneMatch(key -> key.startsWith("core/transfer/"));
     }
 

@@ -80,12 +80,11 @@ public final class MemorySlots {
     /** Copies a slot as a backup does; the result puts that copy back. */
     public Runnable backUp(int slot) {
         Map<String, MemoryLog> copy = new TreeMap<>();
-        logs.forEach(
-                (name, log) -> {
-                    if (name.startsWith(slot + ":")) {
-                        copy.put(name, log.crash());
-                    }
-                });
+        logs.forEach((name, log) -> {
+            if (name.startsWith(slot + ":")) {
+                copy.put(name, log.crash());
+            }
+        });
         return () -> {
             wipe(slot);
             logs.putAll(copy);

@@ -135,12 +135,11 @@ final class ClusterSimulation {
             }
             String[] waiting = new String[1];
             host.node()
-                    .forEachGroup(
-                            group -> {
-                                if (group.pending() > 0) {
-                                    waiting[0] = group + " at " + host + " is owed something";
-                                }
-                            });
+                    .forEachGroup(group -> {
+                        if (group.pending() > 0) {
+                            waiting[0] = group + " at " + host + " is owed something";
+                        }
+                    });
             if (waiting[0] != null) {
                 return waiting[0];
             }

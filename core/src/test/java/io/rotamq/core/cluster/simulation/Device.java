@@ -329,11 +329,10 @@ final class Device {
         }
         // A CONNECT before this one may have its effect yet.
         doubtful = abandoned;
-        outgoing.forEach(
-                (packetId, message) -> {
-                    message.repeated |= message.qos == 1;
-                    send(packet(message, packetId, true));
-                });
+        outgoing.forEach((packetId, message) -> {
+            message.repeated |= message.qos == 1;
+            send(packet(message, packetId, true));
+        });
         released.forEach(packetId -> send(new Pubrel(packetId, ReasonCode.SUCCESS, Details.NONE)));
         for (int identifier : wanted.keySet()) {
             if (!subscribed.contains(identifier)) {

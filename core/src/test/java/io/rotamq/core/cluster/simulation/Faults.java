@@ -134,10 +134,8 @@ final class Faults {
         }
         return !survivors.isEmpty()
                 && world.hosts().stream()
-                        .anyMatch(
-                                each ->
-                                        each.adopter != null
-                                                || (!each.isRunning() && hasStore(each)));
+                        .anyMatch(each ->
+                                each.adopter != null || (!each.isRunning() && hasStore(each)));
     }
 
     private void adopt(Host host, Host survivor) {
@@ -236,12 +234,10 @@ final class Faults {
     private void stop(Host host) {
         boolean ready =
                 world.hosts().stream()
-                        .allMatch(
-                                each ->
-                                        each.isWorking()
-                                                && each.adopter == null
-                                                && NodeInternals.seesAll(
-                                                        each.node(), world.plan.nodes()));
+                        .allMatch(each ->
+                                each.isWorking()
+                                        && each.adopter == null
+                                        && NodeInternals.seesAll(each.node(), world.plan.nodes()));
         if (stopping != null || !ready) {
             return;
         }

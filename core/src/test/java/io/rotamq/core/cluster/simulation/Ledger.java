@@ -229,15 +229,14 @@ final class Ledger implements ClientObserver, NodeObserver {
             if (generation == null || generation != device.generation) {
                 continue;
             }
-            device.wanted.forEach(
-                    (identifier, wanted) -> {
-                        if (device.subscribed.contains(identifier)
-                                && wanted.qos() > 0
-                                && wanted.matches(message.topic)
-                                && device.expiry > 0) {
-                            message.dues.add(new Due(device, generation, wanted));
-                        }
-                    });
+            device.wanted.forEach((identifier, wanted) -> {
+                if (device.subscribed.contains(identifier)
+                        && wanted.qos() > 0
+                        && wanted.matches(message.topic)
+                        && device.expiry > 0) {
+                    message.dues.add(new Due(device, generation, wanted));
+                }
+            });
         }
     }
 
@@ -322,11 +321,10 @@ final class Ledger implements ClientObserver, NodeObserver {
             for (Device device : devices) {
                 boolean matches =
                         device.wanted.entrySet().stream()
-                                .anyMatch(
-                                        each ->
-                                                device.subscribed.contains(each.getKey())
-                                                        && !each.getValue().isShared()
-                                                        && each.getValue().matches(message.topic));
+                                .anyMatch(each ->
+                                        device.subscribed.contains(each.getKey())
+                                                && !each.getValue().isShared()
+                                                && each.getValue().matches(message.topic));
                 long copies =
                         message.receptions.stream()
                                 .filter(each -> each.device == device && each.group.isEmpty())

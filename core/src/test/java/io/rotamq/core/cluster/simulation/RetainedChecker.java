@@ -174,23 +174,19 @@ final class RetainedChecker implements Checker, ClientObserver, NodeObserver {
     /** What no other node has is lost with a process, unless it was stored. */
     @Override
     public void beforeExit(Host host) {
-        changes.forEach(
-                (topic, all) -> {
-                    Version elsewhere = null;
-                    for (Host other : world.hosts()) {
-                        Version there =
-                                other == host || !other.isRunning() ? null : known(other, topic);
-                        if (there != null
-                                && (elsewhere == null || there.compareTo(elsewhere) > 0)) {
-                            elsewhere = there;
-                        }
-                    }
-                    for (Change change : all) {
-                        boolean known =
-                                elsewhere != null && elsewhere.compareTo(change.version) >= 0;
-                        change.sure &= known || change.isStored();
-                    }
-                });
+        changes.forEach((topic, all) -> {
+            Version elsewhere = null;
+            for (Host other : world.hosts()) {
+                Version there = other == host || !other.isRunning() ? null : known(other, topic);
+                if (there != null && (elsewhere == null || there.compareTo(elsewhere) > 0)) {
+                    elsewhere = there;
+                }
+            }
+            for (Change change : all) {
+                boolean known = elsewhere != null && elsewhere.compareTo(change.version) >= 0;
+                change.sure &= known || change.isStored();
+            }
+        });
     }
 
     @Override

@@ -202,13 +202,12 @@ final class SimConnection implements Connection {
         moving = true;
         host.node()
                 .shard(shard)
-                .execute(
-                        () -> {
-                            moving = false;
-                            Client moved = host.node().shard(shard).accept(this);
-                            server = moved;
-                            moved.receive(connect);
-                        });
+                .execute(() -> {
+                    moving = false;
+                    Client moved = host.node().shard(shard).accept(this);
+                    server = moved;
+                    moved.receive(connect);
+                });
     }
 
     @Override

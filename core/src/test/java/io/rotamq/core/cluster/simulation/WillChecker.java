@@ -75,16 +75,15 @@ final class WillChecker implements Checker, ClientObserver, NodeObserver {
             clients.add(new Device(world, this, "mortal-" + i, expiry, null));
         }
         world.observers.add(this);
-        world.registries.observe(
-                change -> {
-                    if (change instanceof Registry.Change.Written(var entry)
-                            && RegistryKey.parse(entry.key())
-                                    instanceof RegistryKey.OfOwner(var clientId)) {
-                        expectations.stream()
-                                .filter(each -> !each.over && each.device.id.equals(clientId))
-                                .forEach(each -> each.recorded |= holds(entry.value(), each));
-                    }
-                });
+        world.registries.observe(change -> {
+            if (change instanceof Registry.Change.Written(var entry)
+                    && RegistryKey.parse(entry.key())
+                            instanceof RegistryKey.OfOwner(var clientId)) {
+                expectations.stream()
+                        .filter(each -> !each.over && each.device.id.equals(clientId))
+                        .forEach(each -> each.recorded |= holds(entry.value(), each));
+            }
+        });
     }
 
     @Override
@@ -265,10 +264,9 @@ final class WillChecker implements Checker, ClientObserver, NodeObserver {
                 Base64.getUrlEncoder().withoutPadding().encodeToString(expected.will.payload());
         return record != null
                 && RecordFields.parse(record).all().entrySet().stream()
-                        .anyMatch(
-                                each ->
-                                        each.getKey().endsWith("-payload")
-                                                && each.getValue().equals(payload));
+                        .anyMatch(each ->
+                                each.getKey().endsWith("-payload")
+                                        && each.getValue().equals(payload));
     }
 
     /** A will that the process had claimed may be published again, but is never lost. */
@@ -375,11 +373,10 @@ final class WillChecker implements Checker, ClientObserver, NodeObserver {
     private @Nullable String missing() {
         List<ExpectedWill> missing =
                 expectations.stream()
-                        .filter(
-                                expected ->
-                                        !expected.over
-                                                && !expected.seen
-                                                && expected.isRequired(world.now()))
+                        .filter(expected ->
+                                !expected.over
+                                        && !expected.seen
+                                        && expected.isRequired(world.now()))
                         .toList();
         long seen =
                 expectations.stream().filter(expected -> !expected.over && expected.seen).count();

@@ -44,12 +44,11 @@ final class World {
         this.registries = new SimRegistries(plan.seed() + 1);
         this.network = new SimNetwork(new Random(plan.seed() + 2), plan.capacity());
         registries.observe(change -> log(() -> "registry: " + Trace.of(change)));
-        registries.observe(
-                change -> {
-                    if (change instanceof Registry.Change.Written(var entry)) {
-                        revision = entry.revision();
-                    }
-                });
+        registries.observe(change -> {
+            if (change instanceof Registry.Change.Written(var entry)) {
+                revision = entry.revision();
+            }
+        });
         boolean skewed = random.nextInt(3) == 0;
         List<Host> created = new ArrayList<>();
         for (int i = 0; i < plan.nodes(); i++) {

@@ -352,9 +352,8 @@ class PagingSimulationTest {
                         .collect(
                                 Collectors.groupingBy(
                                         number -> byKey ? topics.get(number - 1) : "all"))
-                        .forEach(
-                                (topic, ofKey) ->
-                                        assertThat(ofKey).as("%s, %s", id, topic).isSorted());
+                        .forEach((topic, ofKey) ->
+                                assertThat(ofKey).as("%s, %s", id, topic).isSorted());
             }
         }
     }

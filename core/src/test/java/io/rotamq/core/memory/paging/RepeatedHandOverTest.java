@@ -328,11 +328,8 @@ class RepeatedHandOverTest {
             assertThat(received.size()).isGreaterThanOrEqualTo(BACKLOG);
             received.stream()
                     .collect(Collectors.groupingBy(sequences::get))
-                    .forEach(
-                            (sequence, numbers) ->
-                                    assertThat(numbers)
-                                            .as("%s after %s", sequence, events)
-                                            .isSorted());
+                    .forEach((sequence, numbers) ->
+                            assertThat(numbers).as("%s after %s", sequence, events).isSorted());
         }
     }
 }

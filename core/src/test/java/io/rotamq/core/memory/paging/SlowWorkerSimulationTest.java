@@ -198,25 +198,20 @@ class SlowWorkerSimulationTest {
         private void checkOnlyStalledKeysWait() {
             running.clear();
             workers.stream().filter(worker -> worker.online).forEach(Worker::listRunning);
-            waiting.forEach(
-                    (key, numbers) -> {
-                        if (!numbers.isEmpty() && !running.contains(key)) {
-                            assertThat(ownerOf(key).stalled)
-                                    .as("%s of %s waits", numbers, key)
-                                    .isTrue();
-                        }
-                    });
+            waiting.forEach((key, numbers) -> {
+                if (!numbers.isEmpty() && !running.contains(key)) {
+                    assertThat(ownerOf(key).stalled).as("%s of %s waits", numbers, key).isTrue();
+                }
+            });
         }
 
         private Worker ownerOf(String key) {
             return workers.stream()
                     .filter(worker -> worker.online)
                     .max(
-                            Comparator.comparingLong(
-                                    worker ->
-                                            Rendezvous.weight(
-                                                    Rendezvous.hash(key),
-                                                    Rendezvous.hash(worker.id))))
+                            Comparator.comparingLong(worker ->
+                                    Rendezvous.weight(
+                                            Rendezvous.hash(key), Rendezvous.hash(worker.id))))
                     .orElseThrow();
         }
 

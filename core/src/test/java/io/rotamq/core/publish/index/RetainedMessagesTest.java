@@ -58,12 +58,11 @@ class RetainedMessagesTest {
             assertThat(messages.get(topic)).isEqualTo(model.get(topic));
             TopicFilter filter = random.filter();
             List<String> expected = new ArrayList<>();
-            model.forEach(
-                    (one, message) -> {
-                        if (filter.matches(one)) {
-                            expected.add(message);
-                        }
-                    });
+            model.forEach((one, message) -> {
+                if (filter.matches(one)) {
+                    expected.add(message);
+                }
+            });
             List<String> matching = new ArrayList<>();
             messages.match(filter, matching::add);
             assertThat(matching)

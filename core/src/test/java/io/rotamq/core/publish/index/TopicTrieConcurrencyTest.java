@@ -127,16 +127,15 @@ class TopicTrieConcurrencyTest {
         for (int writer = 0; writer < writers; writer++) {
             String own = writer % 2 == 0 ? "/x/" + writer : "/+/" + writer;
             running.add(
-                    threads.submit(
-                            () -> {
-                                for (int round = 0; round < rounds; round++) {
-                                    start.await();
-                                    add("new/" + round + own);
-                                    remove("new/" + (round - 1) + own);
-                                    assertThat(trie.get(filter("new/" + round + own))).isNotNull();
-                                }
-                                return null;
-                            }));
+                    threads.submit(() -> {
+                        for (int round = 0; round < rounds; round++) {
+                            start.await();
+                            add("new/" + round + own);
+                            remove("new/" + (round - 1) + own);
+                            assertThat(trie.get(filter("new/" + round + own))).isNotNull();
+                        }
+                        return null;
+                    }));
         }
         for (Future<?> writer : running) {
             writer.get();

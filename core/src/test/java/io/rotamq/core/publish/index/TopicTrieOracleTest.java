@@ -106,12 +106,11 @@ class TopicTrieOracleTest {
             List<String> matching = new ArrayList<>();
             trie.match(topic, matching::add);
             List<String> expected = new ArrayList<>();
-            model.forEach(
-                    (one, value) -> {
-                        if (one.matches(topic)) {
-                            expected.add(value);
-                        }
-                    });
+            model.forEach((one, value) -> {
+                if (one.matches(topic)) {
+                    expected.add(value);
+                }
+            });
             assertThat(matching)
                     .as("seed %d, topic %s, filters %s", seed, topic, model.keySet())
                     .containsExactlyInAnyOrderElementsOf(expected);

@@ -117,13 +117,12 @@ class ReplayTest {
     private static List<String> lines(SessionSnapshot state) {
         HexFormat hex = HexFormat.of();
         return state.items().stream()
-                .map(
-                        item ->
-                                item.kind()
-                                        + " "
-                                        + hex.formatHex(item.key())
-                                        + " "
-                                        + hex.formatHex(item.value()))
+                .map(item ->
+                        item.kind()
+                                + " "
+                                + hex.formatHex(item.key())
+                                + " "
+                                + hex.formatHex(item.value()))
                 .sorted()
                 .toList();
     }

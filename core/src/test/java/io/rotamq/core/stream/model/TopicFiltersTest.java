@@ -28,27 +28,23 @@ class TopicFiltersTest {
             }
         }
 
-        matches.forEach(
-                (a, ofA) ->
-                        matches.forEach(
-                                (b, ofB) -> {
-                                    assertThat(TopicFilters.overlap(a, b))
-                                            .as("%s overlaps %s", a, b)
-                                            .isEqualTo(!Collections.disjoint(ofA, ofB));
-                                    assertThat(TopicFilters.covers(a, b))
-                                            .as("%s covers %s", a, b)
-                                            .isEqualTo(ofA.containsAll(ofB));
-                                }));
+        matches.forEach((a, ofA) ->
+                matches.forEach((b, ofB) -> {
+                    assertThat(TopicFilters.overlap(a, b))
+                            .as("%s overlaps %s", a, b)
+                            .isEqualTo(!Collections.disjoint(ofA, ofB));
+                    assertThat(TopicFilters.covers(a, b))
+                            .as("%s covers %s", a, b)
+                            .isEqualTo(ofA.containsAll(ofB));
+                }));
     }
 
     private static List<String> paths(int depth, String... levels) {
         List<String> all = new ArrayList<>(List.of(levels));
         if (depth > 1) {
             paths(depth - 1, levels)
-                    .forEach(
-                            prefix ->
-                                    Arrays.stream(levels)
-                                            .forEach(level -> all.add(prefix + "/" + level)));
+                    .forEach(prefix ->
+                            Arrays.stream(levels).forEach(level -> all.add(prefix + "/" + level)));
         }
         return all;
     }

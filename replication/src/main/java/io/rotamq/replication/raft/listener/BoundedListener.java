@@ -25,12 +25,11 @@ public final class BoundedListener {
                 new ReflectiveChannelFactory<>(NettyUtils.getServerChannelClass(LOOPS));
         return server.bossEventLoopGroup(LOOPS)
                 .workerEventLoopGroup(LOOPS)
-                .channelFactory(
-                        () -> {
-                            ServerChannel socket = sockets.newChannel();
-                            socket.pipeline().addFirst(new UnknownPeerLimiter(unknown));
-                            return socket;
-                        })
+                .channelFactory(() -> {
+                    ServerChannel socket = sockets.newChannel();
+                    socket.pipeline().addFirst(new UnknownPeerLimiter(unknown));
+                    return socket;
+                })
                 .maxInboundMessageSize(maxMessageBytes)
                 .decompressorRegistry(
                         DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false));

@@ -83,12 +83,11 @@ public final class TokensFile {
                 Stream.of(Role.values())
                         .filter(each -> each.name().equalsIgnoreCase(fields.get(1)))
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new IOException(
-                                                where
-                                                        + "the role must be viewer, publisher or"
-                                                        + " admin"));
+                        .orElseThrow(() ->
+                                new IOException(
+                                        where
+                                                + "the role must be viewer, publisher or"
+                                                + " admin"));
         List<String> filters = new ArrayList<>();
         for (String field : fields.subList(3, fields.size())) {
             try {
@@ -128,11 +127,10 @@ public final class TokensFile {
     private static String field(TopicFilter filter) {
         return ":"
                 + RESERVED.matcher(filter.toString())
-                        .replaceAll(
-                                each ->
-                                        HexFormat.of()
-                                                .withPrefix("%")
-                                                .formatHex(each.group().getBytes(UTF_8)));
+                        .replaceAll(each ->
+                                HexFormat.of()
+                                        .withPrefix("%")
+                                        .formatHex(each.group().getBytes(UTF_8)));
     }
 
     public static String create(Path file, String name, Role role) throws IOException {

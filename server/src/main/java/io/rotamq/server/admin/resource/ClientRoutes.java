@@ -141,16 +141,11 @@ public final class ClientRoutes implements ApiModule {
                                         "state", "all", "connected", "offline", "rate-limited")));
         PageCollector<ObjectNode> page = new PageCollector<>(paging);
         answers.byNode()
-                .forEach(
-                        (node, part) -> {
-                            page.endAt(part.end());
-                            part.items()
-                                    .forEach(
-                                            session ->
-                                                    page.add(
-                                                            session.clientId(),
-                                                            view(node, session)));
-                        });
+                .forEach((node, part) -> {
+                    page.endAt(part.end());
+                    part.items()
+                            .forEach(session -> page.add(session.clientId(), view(node, session)));
+                });
         long total = answers.byNode().values().stream().mapToLong(NodePage::total).sum();
         return new Page(page.items(), total, page.nextCursor(), answers.unreachable());
     }
@@ -221,17 +216,10 @@ public final class ClientRoutes implements ApiModule {
         PageRequest page = selection.page();
         return new Refused(
                 sessions.refusals(null).stream()
-                        .filter(
-                                each ->
-                                        List.of("all", each.operation())
-                                                .contains(selection.state()))
-                        .filter(
-                                each ->
-                                        matches(
-                                                page,
-                                                each.clientId(),
-                                                each.username(),
-                                                each.address()))
+                        .filter(each ->
+                                List.of("all", each.operation()).contains(selection.state()))
+                        .filter(each ->
+                                matches(page, each.clientId(), each.username(), each.address()))
                         .limit(page.limit())
                         .toList());
     }
@@ -240,10 +228,8 @@ public final class ClientRoutes implements ApiModule {
             Answers<A> answers, Function<A, List<Refusal>> refusals) {
         List<Map.Entry<String, Refusal>> all = new ArrayList<>();
         answers.byNode()
-                .forEach(
-                        (node, answer) ->
-                                refusals.apply(answer)
-                                        .forEach(each -> all.add(Map.entry(node, each))));
+                .forEach((node, answer) ->
+                        refusals.apply(answer).forEach(each -> all.add(Map.entry(node, each))));
         all.sort(Map.Entry.comparingByValue(Comparator.comparingLong(Refusal::time).reversed()));
         return all.stream().map(each -> view(each.getKey(), each.getValue()));
     }

@@ -38,13 +38,11 @@ public final class ClusterViews {
         registry.put("leases-lost", etcd.leasesLost());
         membership
                 .supervisedEtcd()
-                .ifPresent(
-                        own -> {
-                            registry.put(
-                                    "members",
-                                    own.members().stream().map(ClusterViews::member).toList());
-                            registry.put("leader", own.leader());
-                        });
+                .ifPresent(own -> {
+                    registry.put(
+                            "members", own.members().stream().map(ClusterViews::member).toList());
+                    registry.put("leader", own.leader());
+                });
         view.put("etcd", registry);
         view.put("peers", status.peers().stream().map(ClusterViews::peer).toList());
         membership.replicationStatus().ifPresent(now -> view.put("replication", replication(now)));

@@ -63,10 +63,8 @@ final class RepeatedRefusals {
             }
         }
         return byClient.values().stream()
-                .filter(
-                        each ->
-                                each.count() >= REPEATS
-                                        && now - each.latest().time() < RECENT.toMillis())
+                .filter(each ->
+                        each.count() >= REPEATS && now - each.latest().time() < RECENT.toMillis())
                 .collect(
                         Collectors.groupingBy(
                                 each -> kind(each.latest()), TreeMap::new, Collectors.toList()))

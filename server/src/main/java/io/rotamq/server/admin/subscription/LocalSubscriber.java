@@ -75,15 +75,14 @@ final class LocalSubscriber implements Connection {
 
     /** Takes the buffered messages. This also serves a keep alive that the broker has imposed. */
     void poll(Consumer<List<Delivery>> then) {
-        onShard(
-                client -> {
-                    List<Delivery> taken = buffer;
-                    buffer = new ArrayList<>();
-                    bufferedBytes = 0;
-                    then.accept(taken);
-                    client.receive(Pingreq.INSTANCE);
-                    client.writable();
-                });
+        onShard(client -> {
+            List<Delivery> taken = buffer;
+            buffer = new ArrayList<>();
+            bufferedBytes = 0;
+            then.accept(taken);
+            client.receive(Pingreq.INSTANCE);
+            client.writable();
+        });
     }
 
     void disconnect() {

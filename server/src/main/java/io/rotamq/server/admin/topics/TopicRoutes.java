@@ -158,11 +158,9 @@ public final class TopicRoutes implements ApiModule {
 
     /** In the background, because there may be millions. */
     private void addRetained(TopicFilter filter, TopicTree tree) {
-        background.execute(
-                () ->
-                        node.admin()
-                                .forEachRetained(
-                                        filter,
-                                        message -> tree.addRetained(message.topic().toString())));
+        background.execute(() ->
+                node.admin()
+                        .forEachRetained(
+                                filter, message -> tree.addRetained(message.topic().toString())));
     }
 }

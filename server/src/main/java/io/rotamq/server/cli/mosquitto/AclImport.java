@@ -154,10 +154,8 @@ final class AclImport {
         // # does not match a first level that begins with $.
         String topic = first.startsWith("$") || first.startsWith("%") ? first + "/#" : "#";
         return Stream.of(new Glob("*+*"), new Glob("*#*"))
-                .flatMap(
-                        name ->
-                                Stream.of(
-                                        deny(Glob.ANY, name, topic), deny(name, Glob.ANY, topic)));
+                .flatMap(name ->
+                        Stream.of(deny(Glob.ANY, name, topic), deny(name, Glob.ANY, topic)));
     }
 
     private static AclRule deny(Glob user, Glob client, String topic) {

@@ -137,14 +137,13 @@ public record MosquittoImport(
 
     private static String toYaml(Map<String, String> settings, List<AclRule> acl) {
         Map<String, String> sections = new LinkedHashMap<>();
-        settings.forEach(
-                (key, value) -> {
-                    String[] parts = key.split("\\.", 2);
-                    sections.merge(
-                            parts[0],
-                            "  " + parts[1] + ": " + YamlText.scalar(value) + "\n",
-                            String::concat);
-                });
+        settings.forEach((key, value) -> {
+            String[] parts = key.split("\\.", 2);
+            sections.merge(
+                    parts[0],
+                    "  " + parts[1] + ": " + YamlText.scalar(value) + "\n",
+                    String::concat);
+        });
         if (!acl.isEmpty()) {
             sections.merge(
                     "security",

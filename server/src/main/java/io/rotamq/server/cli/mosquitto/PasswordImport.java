@@ -25,10 +25,8 @@ final class PasswordImport {
             } else if (earlier != null) {
                 hashes.remove(name);
                 Stream.of(earlier, line)
-                        .forEach(
-                                each ->
-                                        report.add(
-                                                each, subject, "left out: listed more than once"));
+                        .forEach(each ->
+                                report.add(each, subject, "left out: listed more than once"));
             } else if (!UsersFile.isMosquittoHash(parts[1].trim())) {
                 report.add(line, subject, "left out: no valid hash; use rotamq passwd");
             } else if (hasAcl && name.contains("*")) {

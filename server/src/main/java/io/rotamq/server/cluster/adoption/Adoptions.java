@@ -183,12 +183,11 @@ public final class Adoptions implements MetricsSource, HealthCheck, AutoCloseabl
                 .forEach(name -> all.put(name, "the sessions of " + name + " await adoption"));
         survivor.adopters()
                 .forEach((name, adopter) -> all.put(name, adopter + " is adopting " + name));
-        lost.forEach(
-                (name, node) -> {
-                    if (node.attempt != null) {
-                        all.put(name, node.attempt.status());
-                    }
-                });
+        lost.forEach((name, node) -> {
+            if (node.attempt != null) {
+                all.put(name, node.attempt.status());
+            }
+        });
         return all;
     }
 

@@ -27,13 +27,12 @@ final class FileComparison {
 
     private FileComparison(SharedFile file, Map<String, NodeFiles> byNode) {
         this.file = file;
-        byNode.forEach(
-                (node, files) -> {
-                    Copy copy = files.copies().get(file.label());
-                    if (copy != null) {
-                        copies.put(node, copy);
-                    }
-                });
+        byNode.forEach((node, files) -> {
+            Copy copy = files.copies().get(file.label());
+            if (copy != null) {
+                copies.put(node, copy);
+            }
+        });
     }
 
     static List<FileProblem> problems(Map<String, NodeFiles> byNode) {
@@ -48,16 +47,14 @@ final class FileComparison {
 
     private List<FileProblem> differences() {
         Map<Digest, List<String>> holders = new LinkedHashMap<>();
-        copies.forEach(
-                (node, copy) ->
-                        holders.computeIfAbsent(copy.inForce(), _ -> new ArrayList<>()).add(node));
+        copies.forEach((node, copy) ->
+                holders.computeIfAbsent(copy.inForce(), _ -> new ArrayList<>()).add(node));
         List<Version> versions =
                 holders.entrySet().stream()
                         .map(each -> version(each.getKey(), each.getValue()))
                         .sorted(
-                                Comparator.comparing(
-                                                (Version each) ->
-                                                        !each.digest().equals(Digest.NONE))
+                                Comparator.comparing((Version each) ->
+                                                !each.digest().equals(Digest.NONE))
                                         .thenComparingLong(Version::changedAt)
                                         .thenComparingInt(each -> each.nodes().size())
                                         .reversed())

@@ -80,13 +80,8 @@ public final class FileMonitor implements MetricsSource, AutoCloseable {
             Result next = lasting.update(digests.askAll(false).byNode(), System.nanoTime());
             next.problems().stream()
                     .filter(each -> !has(latest, each.node(), each.file(), each.kind()))
-                    .forEach(
-                            each ->
-                                    LOG.warn(
-                                            "Node {}: {}. {}",
-                                            each.node(),
-                                            each.text(),
-                                            each.fix()));
+                    .forEach(each ->
+                            LOG.warn("Node {}: {}. {}", each.node(), each.text(), each.fix()));
             latest = next;
         } catch (ApiException | RuntimeException e) { // it would cancel the schedule
             LOG.warn("Comparing the nodes' files failed", e);
@@ -95,11 +90,10 @@ public final class FileMonitor implements MetricsSource, AutoCloseable {
 
     private static boolean has(Result result, String node, String file, String kind) {
         return result.problems().stream()
-                .anyMatch(
-                        each ->
-                                each.node().equals(node)
-                                        && each.file().equals(file)
-                                        && each.kind().equals(kind));
+                .anyMatch(each ->
+                        each.node().equals(node)
+                                && each.file().equals(file)
+                                && each.kind().equals(kind));
     }
 
     @Override

@@ -41,12 +41,11 @@ final class LocalFiles {
     synchronized NodeFiles read(long nanos) {
         Map<String, Copy> copies = new TreeMap<>();
         inUse.get()
-                .forEach(
-                        (file, use) ->
-                                copies.put(
-                                        file.label(),
-                                        watched.computeIfAbsent(file, _ -> new Watched())
-                                                .copy(use, nanos)));
+                .forEach((file, use) ->
+                        copies.put(
+                                file.label(),
+                                watched.computeIfAbsent(file, _ -> new Watched())
+                                        .copy(use, nanos)));
         return new NodeFiles(copies);
     }
 

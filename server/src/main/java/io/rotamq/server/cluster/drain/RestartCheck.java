@@ -86,20 +86,17 @@ final class RestartCheck {
                 groupsByCause.computeIfAbsent(cause, _ -> new ArrayList<>()).add(group.name());
             }
         }
-        groupsByCause.forEach(
-                (cause, groups) ->
-                        (neverSpares ? warnings : obstacles)
-                                .add(losing(groups) + ", because " + cause));
+        groupsByCause.forEach((cause, groups) ->
+                (neverSpares ? warnings : obstacles).add(losing(groups) + ", because " + cause));
     }
 
     private void etcd(SupervisorStatus status) {
         Map<String, String> missing = new TreeMap<>();
         status.members()
-                .forEach(
-                        each ->
-                                missing.put(
-                                        each.peer().name(),
-                                        problem(each.peer().name(), problem(each.state()))));
+                .forEach(each ->
+                        missing.put(
+                                each.peer().name(),
+                                problem(each.peer().name(), problem(each.state()))));
         if (!losesMajority(missing.keySet().stream().filter(status::hasVoter).toList(), missing)) {
             return;
         }

@@ -158,10 +158,8 @@ public final class OwnCertificates implements AutoCloseable {
         ThisHost host = ThisHost.read();
         Stream<String> configured =
                 Stream.of(cluster.link().advertise(), cluster.replication().advertise())
-                        .map(
-                                address ->
-                                        address.replaceFirst(":\\d+$", "")
-                                                .replaceAll("[\\[\\]]", ""));
+                        .map(address ->
+                                address.replaceFirst(":\\d+$", "").replaceAll("[\\[\\]]", ""));
         Stream<String> own =
                 Stream.of(
                                 cluster.peers().find(cluster.node()).map(Peer::host).stream(),
@@ -173,10 +171,8 @@ public final class OwnCertificates implements AutoCloseable {
                                         "127.0.0.1"),
                                 host.addresses().stream()
                                         .filter(address -> !address.isLinkLocalAddress())
-                                        .map(
-                                                address ->
-                                                        address.getHostAddress()
-                                                                .replaceFirst("%.*", "")))
+                                        .map(address ->
+                                                address.getHostAddress().replaceFirst("%.*", "")))
                         .flatMap(names -> names)
                         .map(name -> name.toLowerCase(Locale.ROOT))
                         .filter(Peer::isHost);

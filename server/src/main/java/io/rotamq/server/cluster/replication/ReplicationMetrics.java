@@ -16,10 +16,8 @@ public record ReplicationMetrics(String node, ReplicationStatus status) implemen
         long rebuilding =
                 status.groups().stream()
                         .flatMap(group -> group.replicas().stream())
-                        .filter(
-                                replica ->
-                                        replica.state()
-                                                == ReplicationStatus.ReplicaState.REBUILDING)
+                        .filter(replica ->
+                                replica.state() == ReplicationStatus.ReplicaState.REBUILDING)
                         .count();
         sink.gauge(
                 "rotamq_replication_groups", "Raft groups in the cluster", status.groups().size());
@@ -46,14 +44,13 @@ public record ReplicationMetrics(String node, ReplicationStatus status) implemen
             group.replicas()
                     .forEach(replica -> lag.merge(replica.node(), replica.lag(), Math::max));
             lag.values().removeIf(entries -> entries < 0);
-            lag.forEach(
-                    (replica, entries) ->
-                            sink.with("group", group.name())
-                                    .with("replica", replica)
-                                    .gauge(
-                                            "rotamq_replication_lag_entries",
-                                            "Committed log entries that a replica is behind",
-                                            entries));
+            lag.forEach((replica, entries) ->
+                    sink.with("group", group.name())
+                            .with("replica", replica)
+                            .gauge(
+                                    "rotamq_replication_lag_entries",
+                                    "Committed log entries that a replica is behind",
+                                    entries));
         }
     }
 }

@@ -101,11 +101,10 @@ public record ReplicationRoutes(
         Replication running =
                 Optional.ofNullable(replication)
                         .flatMap(ClusterReplication::running)
-                        .orElseThrow(
-                                () ->
-                                        ApiException.conflict(
-                                                "this broker replicates nothing, so there is"
-                                                        + " nothing to move: just stop the node"));
+                        .orElseThrow(() ->
+                                ApiException.conflict(
+                                        "this broker replicates nothing, so there is"
+                                                + " nothing to move: just stop the node"));
         switch (oldDisk ? running.removeOldDisks(node) : running.remove(node, force)) {
             case Removal.Accepted() -> {}
             case Removal.UnknownNode() ->

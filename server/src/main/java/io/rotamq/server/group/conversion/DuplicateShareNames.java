@@ -21,11 +21,9 @@ public final class DuplicateShareNames {
         return catalog.streams().stream()
                 .flatMap(stream -> others(created, stream).stream())
                 .limit(1)
-                .map(
-                        other ->
-                                "%s. If you meant to change the filter, run %s"
-                                        .formatted(
-                                                text(created, other), replacement(created, other)))
+                .map(other ->
+                        "%s. If you meant to change the filter, run %s"
+                                .formatted(text(created, other), replacement(created, other)))
                 .toList();
     }
 
@@ -37,14 +35,13 @@ public final class DuplicateShareNames {
         return others(declared, stream).stream()
                 .filter(isDeclared.negate())
                 .limit(1)
-                .map(
-                        other ->
-                                new Problem(
-                                        "same_name",
-                                        text(declared, other)
-                                                + ". The configuration file has only the first",
-                                        "If you meant to change the filter, remove the group from the file, restart the broker, and run %s. Otherwise add the second to the file, or delete it"
-                                                .formatted(replacement(declared, other))))
+                .map(other ->
+                        new Problem(
+                                "same_name",
+                                text(declared, other)
+                                        + ". The configuration file has only the first",
+                                "If you meant to change the filter, remove the group from the file, restart the broker, and run %s. Otherwise add the second to the file, or delete it"
+                                        .formatted(replacement(declared, other))))
                 .toList();
     }
 
@@ -52,10 +49,8 @@ public final class DuplicateShareNames {
             SubscriptionFilter group, StreamDefinition stream) {
         return stream.groups().stream()
                 .map(GroupDefinition::group)
-                .filter(
-                        each ->
-                                Objects.equals(each.shareName(), group.shareName())
-                                        && !each.equals(group))
+                .filter(each ->
+                        Objects.equals(each.shareName(), group.shareName()) && !each.equals(group))
                 .toList();
     }
 

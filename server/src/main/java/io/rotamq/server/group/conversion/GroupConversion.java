@@ -76,10 +76,8 @@ public final class GroupConversion {
         } else if (key.equals("dry-run")) {
             dryRun =
                     Tokens.bool(value.toString())
-                            .orElseThrow(
-                                    () ->
-                                            StreamException.invalid(
-                                                    "dry-run: allowed: true or false"));
+                            .orElseThrow(() ->
+                                    StreamException.invalid("dry-run: allowed: true or false"));
         } else if (List.of("share", "filter", "start").contains(key)) {
             throw StreamException.invalid(
                     key + ": cannot be given; the group keeps its name, and goes on where it is");

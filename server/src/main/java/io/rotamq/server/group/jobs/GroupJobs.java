@@ -44,14 +44,13 @@ record GroupJobs(Streams streams, StreamDefinition stream, GroupDefinition defin
         StreamDefinition stream =
                 streams.catalog()
                         .serving(group)
-                        .orElseThrow(
-                                () ->
-                                        StreamException.conflict(
-                                                group
-                                                        + " is a plain group, whose jobs have no"
-                                                        + " ids and cannot be listed; see rotamq"
-                                                        + " groups show, or make it durable with"
-                                                        + " rotamq groups make-durable"));
+                        .orElseThrow(() ->
+                                StreamException.conflict(
+                                        group
+                                                + " is a plain group, whose jobs have no"
+                                                + " ids and cannot be listed; see rotamq"
+                                                + " groups show, or make it durable with"
+                                                + " rotamq groups make-durable"));
         return new GroupJobs(streams, stream, stream.group(group).orElseThrow());
     }
 
@@ -60,10 +59,8 @@ record GroupJobs(Streams streams, StreamDefinition stream, GroupDefinition defin
         return BlockingCall.<StreamStatus>of(then -> streams.status(stream.name(), then))
                 .partitions()
                 .stream()
-                .anyMatch(
-                        each ->
-                                each.partition() == job.partition()
-                                        && each.start() <= job.offset());
+                .anyMatch(each ->
+                        each.partition() == job.partition() && each.start() <= job.offset());
     }
 
     JobId parse(String field, String text) throws StreamException {
@@ -81,14 +78,13 @@ record GroupJobs(Streams streams, StreamDefinition stream, GroupDefinition defin
                             .formatted(field, Tokens.abbreviate(text), stream.name()));
         }
         return JobId.parse(token)
-                .orElseThrow(
-                        () ->
-                                StreamException.invalid(
-                                        "%s: \"%s\" is not the id of a job, such as %s"
-                                                .formatted(
-                                                        field,
-                                                        Tokens.abbreviate(text),
-                                                        new JobId(stream.id(), 0, 17))));
+                .orElseThrow(() ->
+                        StreamException.invalid(
+                                "%s: \"%s\" is not the id of a job, such as %s"
+                                        .formatted(
+                                                field,
+                                                Tokens.abbreviate(text),
+                                                new JobId(stream.id(), 0, 17))));
     }
 
     /** Names where a job is now, which is not where its id points once it has been redriven. */

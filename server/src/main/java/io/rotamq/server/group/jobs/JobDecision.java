@@ -191,11 +191,8 @@ final class JobDecision {
     /** Returns the jobs that their leader did not take. */
     private List<JobSnapshot> decide(List<JobSnapshot> chosen) throws StreamException {
         Map<Integer, List<JobSnapshot>> byPartition = new TreeMap<>();
-        chosen.forEach(
-                job ->
-                        byPartition
-                                .computeIfAbsent(job.partition(), _ -> new ArrayList<>())
-                                .add(job));
+        chosen.forEach(job ->
+                byPartition.computeIfAbsent(job.partition(), _ -> new ArrayList<>()).add(job));
         List<JobSnapshot> refused = new ArrayList<>();
         for (Map.Entry<Integer, List<JobSnapshot>> each : byPartition.entrySet()) {
             List<Long> offsets = each.getValue().stream().map(JobSnapshot::offset).toList();

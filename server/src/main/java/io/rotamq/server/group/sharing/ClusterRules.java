@@ -49,12 +49,11 @@ final class ClusterRules {
     void begin(List<SharingRule> stored, Runnable onChange) {
         ruleStore.begin(
                 stored.stream()
-                        .map(
-                                rule ->
-                                        new Rule(
-                                                rule.share().pattern(),
-                                                rule.filter().pattern(),
-                                                RuleRecord.encode(rule)))
+                        .map(rule ->
+                                new Rule(
+                                        rule.share().pattern(),
+                                        rule.filter().pattern(),
+                                        RuleRecord.encode(rule)))
                         .toList(),
                 onChange);
     }

@@ -297,15 +297,14 @@ public final class Admission {
     public synchronized List<StageStatus> status() {
         long overdue = clock.getAsLong() - AdmissionQueue.NEWEST_FIRST_AFTER_MILLIS;
         return queues.stream()
-                .map(
-                        queue ->
-                                new StageStatus(
-                                        queue.stage,
-                                        queue.waiting(),
-                                        queue.waitingSince(overdue).size(),
-                                        queue.inProgress(),
-                                        queue.permits,
-                                        queue.turnedAway))
+                .map(queue ->
+                        new StageStatus(
+                                queue.stage,
+                                queue.waiting(),
+                                queue.waitingSince(overdue).size(),
+                                queue.inProgress(),
+                                queue.permits,
+                                queue.turnedAway))
                 .toList();
     }
 }

@@ -62,13 +62,12 @@ public final class NodeCertificates implements MetricsSource {
 
     public List<Status> status(Instant now) {
         return certificates().stream()
-                .map(
-                        each ->
-                                new Status(
-                                        each.name(),
-                                        each.file().toString(),
-                                        each.end().toString(),
-                                        problem(each, now)))
+                .map(each ->
+                        new Status(
+                                each.name(),
+                                each.file().toString(),
+                                each.end().toString(),
+                                problem(each, now)))
                 .toList();
     }
 

@@ -29,14 +29,13 @@ final class EventView {
         json.put("sequence", sequence);
         json.put("type", TraceEvent.label(event.type()));
         event.fields()
-                .forEach(
-                        (field, value) -> {
-                            if (value instanceof byte[] payload) {
-                                putPayload(json, payload);
-                            } else {
-                                json.put(TraceEvent.label(field).replace('_', '-'), value);
-                            }
-                        });
+                .forEach((field, value) -> {
+                    if (value instanceof byte[] payload) {
+                        putPayload(json, payload);
+                    } else {
+                        json.put(TraceEvent.label(field).replace('_', '-'), value);
+                    }
+                });
         return Views.object(json);
     }
 

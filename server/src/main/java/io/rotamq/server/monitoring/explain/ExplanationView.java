@@ -98,20 +98,18 @@ final class ExplanationView {
     private List<Map<String, String>> subscribers() {
         List<Map<String, String>> all = new ArrayList<>();
         answers.byNode()
-                .forEach(
-                        (node, answer) -> {
-                            NodeExplanation.Subscribers found = answer.subscribers();
-                            if (found != null) {
-                                found.clients()
-                                        .forEach(
-                                                client ->
-                                                        all.add(
-                                                                new TreeMap<>(
-                                                                        Map.of(
-                                                                                "client", client,
-                                                                                "node", node))));
-                            }
-                        });
+                .forEach((node, answer) -> {
+                    NodeExplanation.Subscribers found = answer.subscribers();
+                    if (found != null) {
+                        found.clients()
+                                .forEach(client ->
+                                        all.add(
+                                                new TreeMap<>(
+                                                        Map.of(
+                                                                "client", client,
+                                                                "node", node))));
+                    }
+                });
         return all.stream().limit(NodeExplanation.MAX_SUBSCRIBERS).toList();
     }
 
@@ -168,14 +166,10 @@ final class ExplanationView {
         Map<String, ObjectNode> groups = new TreeMap<>();
         atIngress.groups().forEach(each -> groups.put(each.group(), group(each, ingress)));
         answers.byNode()
-                .forEach(
-                        (node, answer) ->
-                                answer.groups().stream()
-                                        .filter(each -> each.placement() != null)
-                                        .forEach(
-                                                each ->
-                                                        groups.put(
-                                                                each.group(), group(each, node))));
+                .forEach((node, answer) ->
+                        answer.groups().stream()
+                                .filter(each -> each.placement() != null)
+                                .forEach(each -> groups.put(each.group(), group(each, node))));
         if (sessionNode != null || (query.client() != null && answers.unreachable().isEmpty())) {
             groups.keySet().retainAll(session.shared().keySet());
         }

@@ -72,10 +72,8 @@ final class NodeExplainer {
         Set<String> durable = durableNames(catalog);
         List<Group> matching =
                 Futures.await(on(0, shard -> shard.groups(message.topic()))).stream()
-                        .filter(
-                                group ->
-                                        !durable.contains(group.toString())
-                                                && explainer.concerns(group))
+                        .filter(group ->
+                                !durable.contains(group.toString()) && explainer.concerns(group))
                         .sorted(Comparator.comparing(Group::toString))
                         .toList();
 

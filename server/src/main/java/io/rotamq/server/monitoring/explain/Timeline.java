@@ -34,11 +34,10 @@ final class Timeline {
     Timeline(NodeTraces.Read query, Map<String, NodeTraces.Reply> replies) {
         positions = new TreeMap<>(query.positions());
         List<Deque<ObjectNode>> queues = new ArrayList<>();
-        replies.forEach(
-                (node, reply) -> {
-                    reply.traces().forEach(trace -> recorded.put(node, trace.recorded()));
-                    queues.add(new ArrayDeque<>(reply.events()));
-                });
+        replies.forEach((node, reply) -> {
+            reply.traces().forEach(trace -> recorded.put(node, trace.recorded()));
+            queues.add(new ArrayDeque<>(reply.events()));
+        });
         queues.removeIf(Deque::isEmpty);
         while (!queues.isEmpty() && events.size() < query.limit()) {
             ObjectNode next =
@@ -94,25 +93,18 @@ final class Timeline {
     void labelRedispatches(Map<String, NodeTraces.Returns> returns) {
         var sends = sharedSends().stream().collect(Collectors.groupingBy(Timeline::messageOf));
         Map<Trace.GroupMessage, NodeReturn> first = new HashMap<>();
-        returns.forEach(
-                (node, reply) ->
-                        reply.returns()
-                                .forEach(
-                                        each ->
-                                                first.merge(
-                                                        each.of(),
-                                                        new NodeReturn(node, each),
-                                                        NodeReturn::earlier)));
-        first.forEach(
-                (message, back) ->
-                        sends.getOrDefault(message, List.of()).stream()
-                                .filter(back::precedes)
-                                .forEach(
-                                        send ->
-                                                send.put(
-                                                        "copy",
-                                                        TraceEvent.label(
-                                                                TraceEvent.Copy.REDISPATCH))));
+        returns.forEach((node, reply) ->
+                reply.returns()
+                        .forEach(each ->
+                                first.merge(
+                                        each.of(),
+                                        new NodeReturn(node, each),
+                                        NodeReturn::earlier)));
+        first.forEach((message, back) ->
+                sends.getOrDefault(message, List.of()).stream()
+                        .filter(back::precedes)
+                        .forEach(send ->
+                                send.put("copy", TraceEvent.label(TraceEvent.Copy.REDISPATCH))));
     }
 
     private record NodeReturn(String node, Trace.Return back) {
@@ -136,12 +128,11 @@ final class Timeline {
     /** Retransmissions and durable deliveries are labelled already, by DUP and by their attempt. */
     private List<ObjectNode> sharedSends() {
         return events.stream()
-                .filter(
-                        each ->
-                                is(each, "send")
-                                        && each.has("group")
-                                        && !each.has("attempt")
-                                        && !each.path("dup").asBoolean(false))
+                .filter(each ->
+                        is(each, "send")
+                                && each.has("group")
+                                && !each.has("attempt")
+                                && !each.path("dup").asBoolean(false))
                 .toList();
     }
 

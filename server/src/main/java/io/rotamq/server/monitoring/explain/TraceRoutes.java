@@ -129,12 +129,11 @@ public final class TraceRoutes implements ApiModule {
         List<Status> parts = new ArrayList<>();
         List<String> missing = new ArrayList<>(answers.unreachable());
         answers.byNode()
-                .forEach(
-                        (node, reply) ->
-                                reply.traces().stream()
-                                        .filter(each -> each.spec().id().equals(id))
-                                        .findFirst()
-                                        .ifPresentOrElse(parts::add, () -> missing.add(node)));
+                .forEach((node, reply) ->
+                        reply.traces().stream()
+                                .filter(each -> each.spec().id().equals(id))
+                                .findFirst()
+                                .ifPresentOrElse(parts::add, () -> missing.add(node)));
         if (parts.isEmpty()) {
             throw ApiException.notFound("there is no trace " + Tokens.abbreviate(id));
         }

@@ -78,10 +78,8 @@ public final class GroupLoad {
 
     Map<Name, Figures> read() {
         Map<Name, Figures> groups = new HashMap<>();
-        node.forEachGroup(
-                group ->
-                        groups.put(
-                                new Name(group.shareName(), group.filter().toString()), of(group)));
+        node.forEachGroup(group ->
+                groups.put(new Name(group.shareName(), group.filter().toString()), of(group)));
         Figures elsewhere = new Figures(0, 0, 0, -1);
         node.streams().catalog().streams().stream()
                 .flatMap(stream -> stream.groups().stream())
@@ -90,16 +88,15 @@ public final class GroupLoad {
             groups.merge(Name.of(each.definition()), of(each), Figures::withStream);
         }
         laterJobs()
-                .forEach(
-                        (name, jobs) ->
-                                groups.computeIfPresent(
-                                        name,
-                                        (_, own) ->
-                                                new Figures(
-                                                        own.backlog() + jobs,
-                                                        own.delivered(),
-                                                        own.failed(),
-                                                        own.jobMillis())));
+                .forEach((name, jobs) ->
+                        groups.computeIfPresent(
+                                name,
+                                (_, own) ->
+                                        new Figures(
+                                                own.backlog() + jobs,
+                                                own.delivered(),
+                                                own.failed(),
+                                                own.jobMillis())));
         return groups;
     }
 

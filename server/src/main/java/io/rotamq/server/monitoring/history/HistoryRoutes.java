@@ -213,17 +213,13 @@ public final class HistoryRoutes implements ApiModule {
                     .forEach(part -> sums.merge(part.group(), part.sizes(), HistoryRoutes::add));
         }
         List<GrowingGroup> growing = new ArrayList<>();
-        sums.forEach(
-                (group, sizes) -> {
-                    if (Growth.isGrowing(sizes)) {
-                        growing.add(
-                                new GrowingGroup(
-                                        group.share(),
-                                        group.filter(),
-                                        sizes.getLast(),
-                                        sizes.getFirst()));
-                    }
-                });
+        sums.forEach((group, sizes) -> {
+            if (Growth.isGrowing(sizes)) {
+                growing.add(
+                        new GrowingGroup(
+                                group.share(), group.filter(), sizes.getLast(), sizes.getFirst()));
+            }
+        });
         growing.sort(Comparator.comparingLong(group -> group.from() - group.to()));
         return new Growing(growing, answers.unreachable());
     }

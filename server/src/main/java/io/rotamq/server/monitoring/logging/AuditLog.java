@@ -44,12 +44,11 @@ public final class AuditLog {
     public static void change(Map<String, String> fields) {
         LogSubject subject =
                 sink ->
-                        fields.forEach(
-                                (name, value) -> {
-                                    if (!value.isEmpty()) {
-                                        sink.accept(name, value);
-                                    }
-                                });
+                        fields.forEach((name, value) -> {
+                            if (!value.isEmpty()) {
+                                sink.accept(name, value);
+                            }
+                        });
         LOG.info("{}", EventLine.head(CHANGE, subject));
     }
 }

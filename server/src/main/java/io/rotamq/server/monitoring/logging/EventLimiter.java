@@ -46,16 +46,15 @@ final class EventLimiter {
     /** Logs the summaries and forgets idle subjects; or all, if others were crowded out. */
     void endInterval() {
         long others = suppressed.sumThenReset();
-        subjects.forEach(
-                (key, repeats) -> {
-                    if (others > 0 || repeats.count().sum() == 0) {
-                        subjects.remove(key);
-                    }
-                    long count = repeats.count().sumThenReset();
-                    if (count > 0) {
-                        output.accept(repeats.head() + " repeated=" + count);
-                    }
-                });
+        subjects.forEach((key, repeats) -> {
+            if (others > 0 || repeats.count().sum() == 0) {
+                subjects.remove(key);
+            }
+            long count = repeats.count().sumThenReset();
+            if (count > 0) {
+                output.accept(repeats.head() + " repeated=" + count);
+            }
+        });
         if (others > 0) {
             output.accept(EventLine.head(type, LogSubject.NODE) + " suppressed=" + others);
         }

@@ -75,12 +75,9 @@ public record LossView(
 
     private static List<LossView> merge(Stream<LossView> losses) {
         Map<Object, LossView> merged = new LinkedHashMap<>();
-        losses.forEach(
-                loss ->
-                        merged.merge(
-                                Arrays.asList(loss.reason, loss.kind, loss.name),
-                                loss,
-                                LossView::plus));
+        losses.forEach(loss ->
+                merged.merge(
+                        Arrays.asList(loss.reason, loss.kind, loss.name), loss, LossView::plus));
         return merged.values().stream().sorted(ORDER).toList();
     }
 

@@ -40,12 +40,11 @@ public final class DownNodes {
 
     /** Takes whether each node in etcd is reachable. */
     synchronized void sample(Map<String, Boolean> registered, Instant now) {
-        registered.forEach(
-                (name, reachable) -> {
-                    Seen seen = nodes.computeIfAbsent(name, _ -> new Seen());
-                    seen.registered = now;
-                    seen.reachable = reachable ? now : seen.reachable;
-                });
+        registered.forEach((name, reachable) -> {
+            Seen seen = nodes.computeIfAbsent(name, _ -> new Seen());
+            seen.registered = now;
+            seen.reachable = reachable ? now : seen.reachable;
+        });
     }
 
     /**
@@ -62,13 +61,9 @@ public final class DownNodes {
         Set<String> names = new TreeSet<>(expected);
         names.addAll(registered.keySet());
         nodes.entrySet()
-                .removeIf(
-                        each ->
-                                !names.contains(each.getKey())
-                                        && each.getValue()
-                                                .registered
-                                                .plus(REMEMBERED)
-                                                .isBefore(now));
+                .removeIf(each ->
+                        !names.contains(each.getKey())
+                                && each.getValue().registered.plus(REMEMBERED).isBefore(now));
         nodes.keySet().stream().filter(hasLeft.negate()).forEach(names::add);
         return names.stream()
                 .filter(name -> !registered.getOrDefault(name, false) && !removed.contains(name))

@@ -139,11 +139,10 @@ public final class SteadyClock implements Clock {
     /** A jump back takes back what was skipped beyond that time. */
     private List<Skip> withoutSkipsAfter(long now) {
         return skips.stream()
-                .map(
-                        each ->
-                                new Skip(
-                                        Math.min(each.to(), now),
-                                        each.millis() - Math.max(0, each.to() - now)))
+                .map(each ->
+                        new Skip(
+                                Math.min(each.to(), now),
+                                each.millis() - Math.max(0, each.to() - now)))
                 .filter(each -> each.millis() > 0)
                 .toList();
     }

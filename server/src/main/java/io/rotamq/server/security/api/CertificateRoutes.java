@@ -86,11 +86,8 @@ public final class CertificateRoutes implements ApiModule {
         PageRequest asked = PageRequest.of(request);
         PageCollector<IssuedCertificate> page = new PageCollector<>(asked);
         all().filter(each -> asked.matches(each.name()))
-                .forEach(
-                        each ->
-                                page.add(
-                                        each.name() + '\0' + each.issuedAt() + each.serial(),
-                                        each));
+                .forEach(each ->
+                        page.add(each.name() + '\0' + each.issuedAt() + each.serial(), each));
         return ApiJson.MAPPER
                 .createObjectNode()
                 .putPOJO("items", page.items().stream().map(CertificateRoutes::view).toList())
@@ -202,10 +199,8 @@ public final class CertificateRoutes implements ApiModule {
                 change -> {
                     List<IssuedCertificate> matching =
                             all().filter(each -> name.isEmpty() || each.name().equals(name))
-                                    .filter(
-                                            each ->
-                                                    serial.isEmpty()
-                                                            || each.serial().equals(serial))
+                                    .filter(each ->
+                                            serial.isEmpty() || each.serial().equals(serial))
                                     .toList();
                     if (matching.isEmpty()) {
                         throw ApiException.notFound(

@@ -179,12 +179,11 @@ public final class UserRoutes implements ApiModule {
                 .filter(each -> removed.contains(each.name()) && each.isValid(now))
                 .map(IssuedCertificate::name)
                 .distinct()
-                .forEach(
-                        name ->
-                                change.warn(
-                                        name
-                                                + " can still log in by certificate; revoke it with"
-                                                + " rotamq cert revoke"));
+                .forEach(name ->
+                        change.warn(
+                                name
+                                        + " can still log in by certificate; revoke it with"
+                                        + " rotamq cert revoke"));
     }
 
     /** Why a user cannot be changed so; null if it can. */

@@ -89,10 +89,8 @@ public final class BanRoutes implements ApiModule {
         store.synchronize();
         refuseIfShorter(bans.find(Ban.key(kind, value)), until);
         if (bans.all().stream()
-                        .filter(
-                                ban ->
-                                        Bans.isInForce(ban)
-                                                && !ban.key().equals(Ban.key(kind, value)))
+                        .filter(ban ->
+                                Bans.isInForce(ban) && !ban.key().equals(Ban.key(kind, value)))
                         .count()
                 >= Bans.LIMIT) {
             throw new ApiException(409, Bans.LIMIT + " bans are in force: lift one first");
@@ -125,9 +123,8 @@ public final class BanRoutes implements ApiModule {
                                         : Optional.of(entry.session().identity()))
                 .stream()
                 .flatMap(Optional::stream)
-                .filter(
-                        client ->
-                                !client.isInternal() && Bans.keysOf(client, prefixes).contains(key))
+                .filter(client ->
+                        !client.isInternal() && Bans.keysOf(client, prefixes).contains(key))
                 .count();
     }
 

@@ -45,12 +45,11 @@ public final class Bans {
     public Bans(AccessStore store) {
         this.store = store;
         this.records = store.records();
-        records.listen(
-                (changed, _) -> {
-                    if (changed.stream().anyMatch(each -> each.kind().equals(AccessRecord.BAN))) {
-                        indexPrefixes();
-                    }
-                });
+        records.listen((changed, _) -> {
+            if (changed.stream().anyMatch(each -> each.kind().equals(AccessRecord.BAN))) {
+                indexPrefixes();
+            }
+        });
     }
 
     private void indexPrefixes() {

@@ -51,9 +51,8 @@ public final class LoginRules {
     private LoginRules(Identity client, JsonNode stored) throws Malformed {
         subject = stored.path(SUBJECT).stringValue(null);
         stored.path(ATTRIBUTES)
-                .forEachEntry(
-                        (name, value) ->
-                                attributes.put(Placeholders.ATTRIBUTE + name, value.asString("")));
+                .forEachEntry((name, value) ->
+                        attributes.put(Placeholders.ATTRIBUTE + name, value.asString("")));
         // Only stored values, so that the rules mean the same without a connection.
         Map<String, String> values = new HashMap<>(attributes);
         values.put("clientid", client.clientId());

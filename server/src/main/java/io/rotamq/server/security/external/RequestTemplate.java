@@ -132,9 +132,8 @@ final class RequestTemplate {
     private static JsonNode filled(JsonNode template, UnaryOperator<String> value) {
         if (template instanceof ObjectNode object) {
             ObjectNode copy = object.objectNode();
-            object.forEachEntry(
-                    (name, field) ->
-                            copy.set(Placeholders.fill(name, value), filled(field, value)));
+            object.forEachEntry((name, field) ->
+                    copy.set(Placeholders.fill(name, value), filled(field, value)));
             return copy;
         }
         if (template instanceof ArrayNode array) {
@@ -148,14 +147,13 @@ final class RequestTemplate {
 
     private static String form(JsonNode fields) {
         return fields.propertyStream()
-                .map(
-                        field ->
-                                encoded(field.getKey())
-                                        + "="
-                                        + encoded(
-                                                field.getValue().isString()
-                                                        ? field.getValue().asString()
-                                                        : field.getValue().toString()))
+                .map(field ->
+                        encoded(field.getKey())
+                                + "="
+                                + encoded(
+                                        field.getValue().isString()
+                                                ? field.getValue().asString()
+                                                : field.getValue().toString()))
                 .collect(Collectors.joining("&"));
     }
 
@@ -169,11 +167,10 @@ final class RequestTemplate {
      */
     private static String printable(String text) {
         return text.codePoints()
-                .mapToObj(
-                        c ->
-                                c >= ' ' && c <= '~' && c != '%'
-                                        ? Character.toString(c)
-                                        : encoded(Character.toString(c)))
+                .mapToObj(c ->
+                        c >= ' ' && c <= '~' && c != '%'
+                                ? Character.toString(c)
+                                : encoded(Character.toString(c)))
                 .collect(Collectors.joining())
                 .replaceAll("^ | $", "%20");
     }

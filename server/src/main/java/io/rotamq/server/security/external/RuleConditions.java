@@ -163,11 +163,10 @@ final class RuleConditions {
         String expression =
                 POSIX_CLASS
                         .matcher(text(field, value).replace("(?P<", "(?<"))
-                        .replaceAll(
-                                found ->
-                                        (found.group(1).isEmpty() ? "\\\\p{" : "\\\\P{")
-                                                + className(found.group(2))
-                                                + "}");
+                        .replaceAll(found ->
+                                (found.group(1).isEmpty() ? "\\\\p{" : "\\\\P{")
+                                        + className(found.group(2))
+                                        + "}");
         try {
             return Pattern.compile(expression, Pattern.UNIX_LINES);
         } catch (PatternSyntaxException e) {

@@ -59,12 +59,11 @@ public final class StoredRecords implements AutoCloseable {
     /** The records among the entries of the kind META. */
     public static List<AccessRecord> read(Consumer<Store.Visitor> entries) {
         List<AccessRecord> stored = new ArrayList<>();
-        entries.accept(
-                (key, value) -> {
-                    if (Arrays.mismatch(key, PREFIX) == PREFIX.length) {
-                        stored.add(read(key, value));
-                    }
-                });
+        entries.accept((key, value) -> {
+            if (Arrays.mismatch(key, PREFIX) == PREFIX.length) {
+                stored.add(read(key, value));
+            }
+        });
         return stored;
     }
 

@@ -84,12 +84,11 @@ final class StandaloneImport {
                 stored.stream()
                         .filter(each -> !each.deleted())
                         .map(CatalogRecord::stream)
-                        .filter(
-                                each ->
-                                        !copied
-                                                || declared.find(each.name())
-                                                        .filter(same -> same.id() == each.id())
-                                                        .isEmpty())
+                        .filter(each ->
+                                !copied
+                                        || declared.find(each.name())
+                                                .filter(same -> same.id() == each.id())
+                                                .isEmpty())
                         .toList();
         if (!waiting.isEmpty() && !declared.streams().isEmpty()) {
             throw StreamException.conflict(

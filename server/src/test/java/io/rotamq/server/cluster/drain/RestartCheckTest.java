@@ -106,22 +106,18 @@ class RestartCheckTest {
         }
         List<Member> members =
                 IntStream.range(0, states.length())
-                        .mapToObj(
-                                i ->
-                                        new Member(
-                                                name(i),
-                                                byInitial(ReplicaState.values(), states.charAt(i)),
-                                                0))
+                        .mapToObj(i ->
+                                new Member(
+                                        name(i),
+                                        byInitial(ReplicaState.values(), states.charAt(i)),
+                                        0))
                         .toList();
         List<SupervisorStatus.Member> voters =
                 IntStream.range(0, etcd.length())
-                        .mapToObj(
-                                i ->
-                                        new SupervisorStatus.Member(
-                                                new Peer(name(i), "localhost", 7000),
-                                                byInitial(
-                                                        SupervisorStatus.State.values(),
-                                                        etcd.charAt(i))))
+                        .mapToObj(i ->
+                                new SupervisorStatus.Member(
+                                        new Peer(name(i), "localhost", 7000),
+                                        byInitial(SupervisorStatus.State.values(), etcd.charAt(i))))
                         .toList();
         Group group = new Group("slot-0", "n2", 1, false, members);
         return RestartCheck.of(

@@ -86,10 +86,9 @@ class PeersEtcdIT {
 
     private void awaitServing() {
         await().atMost(Duration.ofMinutes(2))
-                .untilAsserted(
-                        () ->
-                                assertThat(running.values())
-                                        .extracting(NodeServices::problem)
-                                        .containsOnly(""));
+                .untilAsserted(() ->
+                        assertThat(running.values())
+                                .extracting(NodeServices::problem)
+                                .containsOnly(""));
     }
 }

@@ -16,16 +16,15 @@ class WarningLimiterTest {
 
     private long logged(String logger, Level level, String pattern) {
         return IntStream.range(0, 1_000)
-                .filter(
-                        i -> {
-                            LoggingEvent event = new LoggingEvent();
-                            event.setLoggerName(logger);
-                            event.setLevel(level);
-                            event.setMessage(pattern);
-                            event.setArgumentArray(new Object[] {i});
-                            event.setTimeStamp(now);
-                            return limiter.decide(event) != FilterReply.DENY;
-                        })
+                .filter(i -> {
+                    LoggingEvent event = new LoggingEvent();
+                    event.setLoggerName(logger);
+                    event.setLevel(level);
+                    event.setMessage(pattern);
+                    event.setArgumentArray(new Object[] {i});
+                    event.setTimeStamp(now);
+                    return limiter.decide(event) != FilterReply.DENY;
+                })
                 .count();
     }
 

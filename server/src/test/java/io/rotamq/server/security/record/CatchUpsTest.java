@@ -11,12 +11,11 @@ import org.junit.jupiter.api.Test;
 class CatchUpsTest {
     private final Queue<CompletableFuture<Boolean>> running = new ArrayDeque<>();
     private final CatchUps catchUps =
-            new CatchUps(
-                    _ -> {
-                        CompletableFuture<Boolean> done = new CompletableFuture<>();
-                        running.add(done);
-                        return done;
-                    });
+            new CatchUps(_ -> {
+                CompletableFuture<Boolean> done = new CompletableFuture<>();
+                running.add(done);
+                return done;
+            });
 
     @Test
     void loginsWaitForEachPeerAfterAStartAndAfterBeingCutOff() {

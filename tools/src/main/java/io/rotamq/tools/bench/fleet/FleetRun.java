@@ -80,11 +80,10 @@ public final class FleetRun implements AutoCloseable {
         for (Service bystander : List.of(worker, publisher)) {
             bystander.start(0);
             long deadline = loop.now() + settings.times().recovery().toNanos();
-            await(
-                    () ->
-                            bystander.isReady()
-                                    || bystander.hasFailedAtAllNodes()
-                                    || (loop.now() >= deadline && bystander.lastFailure() != null));
+            await(() ->
+                    bystander.isReady()
+                            || bystander.hasFailedAtAllNodes()
+                            || (loop.now() >= deadline && bystander.lastFailure() != null));
             if (!bystander.isReady() && !listener.stopRequested()) {
                 throw new IOException(bystander.lastFailure());
             }

@@ -88,13 +88,12 @@ public final class FleetScript {
         process.getOutputStream().close();
         Queue<String> output = new ConcurrentLinkedQueue<>();
         readLines(process.getInputStream(), output::add);
-        run.await(
-                () -> {
-                    for (String line; (line = output.poll()) != null; ) {
-                        listener.progress(line);
-                    }
-                    return !process.isAlive();
-                });
+        run.await(() -> {
+            for (String line; (line = output.poll()) != null; ) {
+                listener.progress(line);
+            }
+            return !process.isAlive();
+        });
         if (process.isAlive()) {
             process.destroy();
         } else if (process.exitValue() != 0) {

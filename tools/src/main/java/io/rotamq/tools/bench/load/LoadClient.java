@@ -57,14 +57,13 @@ class LoadClient implements FrameDecoder.Receiver {
                                     new FrameDecoder(this, settings.mqtt5()),
                                     new Handler());
                     channel = opened.channel();
-                    opened.addListener(
-                            result -> {
-                                if (result.isSuccess()) {
-                                    channel().writeAndFlush(connectPacket(persistent));
-                                } else {
-                                    fail("cannot connect: " + Connection.describe(result.cause()));
-                                }
-                            });
+                    opened.addListener(result -> {
+                        if (result.isSuccess()) {
+                            channel().writeAndFlush(connectPacket(persistent));
+                        } else {
+                            fail("cannot connect: " + Connection.describe(result.cause()));
+                        }
+                    });
                 });
     }
 
@@ -72,34 +71,32 @@ class LoadClient implements FrameDecoder.Receiver {
     final CompletableFuture<MqttMessage> request(String expected, Runnable send) {
         CompletableFuture<MqttMessage> result = new CompletableFuture<>();
         long millis = settings.timeout().toMillis();
-        loop.executor.execute(
-                () -> {
-                    response = result;
-                    Future<?> timer =
-                            loop.executor.schedule(
-                                    () -> fail("no " + expected + " within " + millis + " ms"),
-                                    millis,
-                                    TimeUnit.MILLISECONDS);
-                    result.whenComplete((_, _) -> timer.cancel(false));
-                    send.run();
-                });
+        loop.executor.execute(() -> {
+            response = result;
+            Future<?> timer =
+                    loop.executor.schedule(
+                            () -> fail("no " + expected + " within " + millis + " ms"),
+                            millis,
+                            TimeUnit.MILLISECONDS);
+            result.whenComplete((_, _) -> timer.cancel(false));
+            send.run();
+        });
         return result;
     }
 
     /** Sends DISCONNECT and closes the connection, if there is one. */
     final CompletableFuture<?> disconnect() {
         CompletableFuture<Boolean> closed = new CompletableFuture<>();
-        loop.executor.execute(
-                () -> {
-                    closing = true;
-                    if (channel == null || !channel.isActive()) {
-                        closed.complete(true);
-                        return;
-                    }
-                    flushReplies();
-                    channel.writeAndFlush(MqttMessage.DISCONNECT);
-                    channel.close().addListener(_ -> closed.complete(true));
-                });
+        loop.executor.execute(() -> {
+            closing = true;
+            if (channel == null || !channel.isActive()) {
+                closed.complete(true);
+                return;
+            }
+            flushReplies();
+            channel.writeAndFlush(MqttMessage.DISCONNECT);
+            channel.close().addListener(_ -> closed.complete(true));
+        });
         return closed;
     }
 

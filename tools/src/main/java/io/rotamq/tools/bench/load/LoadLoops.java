@@ -61,11 +61,10 @@ final class LoadLoops implements AutoCloseable {
     /** Merges and resets one histogram of each loop. */
     Histogram take(Function<LoadLoop, Histogram> which) {
         Histogram merged = Latency.histogram();
-        visit(
-                loop -> {
-                    merged.add(which.apply(loop));
-                    which.apply(loop).reset();
-                });
+        visit(loop -> {
+            merged.add(which.apply(loop));
+            which.apply(loop).reset();
+        });
         return merged;
     }
 
@@ -87,11 +86,10 @@ final class LoadLoops implements AutoCloseable {
         for (int i = 0; i < clients.size() && failure.get() == null; i++) {
             slots.acquireUninterruptibly();
             step.apply(clients.get(i))
-                    .whenComplete(
-                            (_, cause) -> {
-                                failure.compareAndSet(null, cause);
-                                slots.release();
-                            });
+                    .whenComplete((_, cause) -> {
+                        failure.compareAndSet(null, cause);
+                        slots.release();
+                    });
         }
         slots.acquireUninterruptibly(concurrency);
         Throwable cause = failure.get();

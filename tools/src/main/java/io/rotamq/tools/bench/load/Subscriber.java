@@ -66,11 +66,10 @@ final class Subscriber extends LoadClient {
     /** Connects, and subscribes unless the broker resumed the session. */
     CompletableFuture<?> join() {
         return connect(behaviour.persistent())
-                .thenCompose(
-                        connAck ->
-                                ((MqttConnAckMessage) connAck).variableHeader().isSessionPresent()
-                                        ? CompletableFuture.completedFuture(connAck)
-                                        : request("SUBACK", this::subscribe));
+                .thenCompose(connAck ->
+                        ((MqttConnAckMessage) connAck).variableHeader().isSessionPresent()
+                                ? CompletableFuture.completedFuture(connAck)
+                                : request("SUBACK", this::subscribe));
     }
 
     /** Removes a persistent session by a clean connection, which works in both MQTT versions. */
@@ -182,11 +181,10 @@ final class Subscriber extends LoadClient {
             tracker.completed(member, publisher, sequence, sentAt, readAt);
             acknowledge(qos, packetId);
         } else {
-            processing.add(
-                    () -> {
-                        tracker.completed(member, publisher, sequence, sentAt, System.nanoTime());
-                        acknowledge(qos, packetId);
-                    });
+            processing.add(() -> {
+                tracker.completed(member, publisher, sequence, sentAt, System.nanoTime());
+                acknowledge(qos, packetId);
+            });
             if (processing.size() == 1) {
                 processNext();
             }

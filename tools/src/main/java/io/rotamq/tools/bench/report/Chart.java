@@ -47,11 +47,10 @@ public record Chart(
 
         List<Tick> ticks() {
             return IntStream.rangeClosed(0, steps)
-                    .mapToObj(
-                            i ->
-                                    new Tick(
-                                            position(i * step),
-                                            Figure.format(i * step).replaceFirst("\\.0+$", "")))
+                    .mapToObj(i ->
+                            new Tick(
+                                    position(i * step),
+                                    Figure.format(i * step).replaceFirst("\\.0+$", "")))
                     .toList();
         }
     }
@@ -79,11 +78,10 @@ public record Chart(
             String points =
                     timeline.stream()
                             .filter(at -> !Double.isNaN(each.value().applyAsDouble(at)))
-                            .map(
-                                    at ->
-                                            x.position(at.second())
-                                                    + ","
-                                                    + y.position(each.value().applyAsDouble(at)))
+                            .map(at ->
+                                    x.position(at.second())
+                                            + ","
+                                            + y.position(each.value().applyAsDouble(at)))
                             .collect(Collectors.joining(" "));
             // A lone point is drawn only as a segment of length zero.
             lines.add(

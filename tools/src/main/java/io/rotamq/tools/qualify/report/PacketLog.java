@@ -57,19 +57,16 @@ public final class PacketLog {
         if (!Packets.identifiers(packet).isEmpty()) {
             line.put("identifiers", Packets.identifiers(packet));
         }
-        PROPERTIES.forEach(
-                (id, name) -> {
-                    MqttProperties.MqttProperty<?> property =
-                            Packets.properties(packet).getProperty(id);
-                    if (property != null) {
-                        line.put(name, property.value());
-                    }
-                });
-        line.replaceAll(
-                (_, value) ->
-                        value instanceof String text && text.length() > MAX_TEXT_LENGTH
-                                ? text.substring(0, MAX_TEXT_LENGTH) + "…"
-                                : value);
+        PROPERTIES.forEach((id, name) -> {
+            MqttProperties.MqttProperty<?> property = Packets.properties(packet).getProperty(id);
+            if (property != null) {
+                line.put(name, property.value());
+            }
+        });
+        line.replaceAll((_, value) ->
+                value instanceof String text && text.length() > MAX_TEXT_LENGTH
+                        ? text.substring(0, MAX_TEXT_LENGTH) + "…"
+                        : value);
         lines.add(line);
     }
 
@@ -107,11 +104,10 @@ public final class PacketLog {
                     subscribe
                             .payload()
                             .topicSubscriptions()
-                            .forEach(
-                                    only -> {
-                                        line.put("filter", only.topicFilter());
-                                        line.put("qos", only.qualityOfService().value());
-                                    });
+                            .forEach(only -> {
+                                line.put("filter", only.topicFilter());
+                                line.put("qos", only.qualityOfService().value());
+                            });
             case MqttUnsubscribeMessage unsubscribe ->
                     unsubscribe.payload().topics().forEach(only -> line.put("filter", only));
             default -> {

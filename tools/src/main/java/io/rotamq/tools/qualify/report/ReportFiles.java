@@ -27,10 +27,9 @@ public final class ReportFiles {
                 json.writerWithDefaultPrettyPrinter().writeValueAsString(report) + "\n");
         List<Map<String, Object>> sections =
                 report.checks().stream()
-                        .map(
-                                check ->
-                                        Map.<String, Object>of(
-                                                "check", check, "timeline", Timeline.of(check)))
+                        .map(check ->
+                                Map.<String, Object>of(
+                                        "check", check, "timeline", Timeline.of(check)))
                         .toList();
         StringWriter html = new StringWriter();
         new DefaultMustacheFactory()

@@ -208,11 +208,9 @@ public final class Client {
         ClientConnection last = connection;
         if (last != null && last.isOpen()) {
             // Some brokers keep a share group's queue unless its members unsubscribe.
-            filters.forEach(
-                    filter ->
-                            last.request(
-                                    Packets.unsubscribe(++packetId, filter),
-                                    MqttMessageType.UNSUBACK));
+            filters.forEach(filter ->
+                    last.request(
+                            Packets.unsubscribe(++packetId, filter), MqttMessageType.UNSUBACK));
             last.disconnect();
         }
         if (sessionStored) {
@@ -257,12 +255,11 @@ public final class Client {
         }
         EventId event =
                 EventId.parse(publish.payload().toString(StandardCharsets.UTF_8))
-                        .orElseThrow(
-                                () ->
-                                        CheckEndedException.notRun(
-                                                name
-                                                        + " received a message that this run did"
-                                                        + " not publish; see the packet log"));
+                        .orElseThrow(() ->
+                                CheckEndedException.notRun(
+                                        name
+                                                + " received a message that this run did"
+                                                + " not publish; see the packet log"));
         ReceivedPublish delivery = new ReceivedPublish(this, event, publish, scenario.loop, micros);
         PacketInfo info =
                 new PacketInfo(delivery.packetId(), delivery.dup(), delivery.identifiers());
@@ -281,12 +278,11 @@ public final class Client {
     private void checkFlow(ReceivedPublish delivery) {
         EventId event = delivery.event();
         if (copies(event).stream()
-                .anyMatch(
-                        earlier ->
-                                earlier != delivery
-                                        && delivery.dup()
-                                        && earlier.connection() == connectionNumber
-                                        && earlier.packetId() == delivery.packetId())) {
+                .anyMatch(earlier ->
+                        earlier != delivery
+                                && delivery.dup()
+                                && earlier.connection() == connectionNumber
+                                && earlier.packetId() == delivery.packetId())) {
             throw CheckEndedException.violates(
                     "MQTT-4.4.0-1",
                     "%s was resent to %s on a live connection.".formatted(event, name));

@@ -102,9 +102,8 @@ public final class HeldMessages {
             openBefore[i + 1] = open.size();
         }
         Map<Long, Integer> byIdentity = new TreeMap<>();
-        ranks.forEach(
-                (message, rank) ->
-                        byIdentity.merge(message.identity(), openBefore[rank], Math::min));
+        ranks.forEach((message, rank) ->
+                byIdentity.merge(message.identity(), openBefore[rank], Math::min));
         queued.stream()
                 .filter(message -> !contains(message))
                 .forEach(message -> byIdentity.remove(message.identity()));

@@ -50,11 +50,10 @@ public final class DeadLetterIndex {
                             + each.getValue().encodedSize();
         }
         ByteBuffer out = ByteBuffer.allocate(size).put(VERSION);
-        groups.forEach(
-                (group, offsets) -> {
-                    byte[] name = group.getBytes(UTF_8);
-                    offsets.writeTo(out.putInt(name.length).put(name));
-                });
+        groups.forEach((group, offsets) -> {
+            byte[] name = group.getBytes(UTF_8);
+            offsets.writeTo(out.putInt(name.length).put(name));
+        });
         return out.array();
     }
 

@@ -88,28 +88,26 @@ public final class DeadLetterQueue {
         handle(
                 DeadLetterRequest.COUNT,
                 loop.now(),
-                then.after(
-                        _ -> {
-                            if (room > 0) {
-                                checkRoom(room, then);
-                            } else {
-                                refusing.refuse(false);
-                                warning.checkLimits(definition.retention(), index, then);
-                            }
-                        }));
+                then.after(_ -> {
+                    if (room > 0) {
+                        checkRoom(room, then);
+                    } else {
+                        refusing.refuse(false);
+                        warning.checkLimits(definition.retention(), index, then);
+                    }
+                }));
     }
 
     /** A log shrinks only at its start, so all that follows the oldest undecided letter counts. */
     private void checkRoom(long room, Callback<Boolean> then) {
         partition.recordAt(
                 firstUndecided(),
-                then.after(
-                        oldest -> {
-                            long end = partition.endPosition();
-                            long used = end - oldest.map(StreamRecord::position).orElse(end);
-                            refusing.refuse(used >= room);
-                            warning.checkRoom(room, index, then);
-                        }));
+                then.after(oldest -> {
+                    long end = partition.endPosition();
+                    long used = end - oldest.map(StreamRecord::position).orElse(end);
+                    refusing.refuse(used >= room);
+                    warning.checkRoom(room, index, then);
+                }));
     }
 
     /** Every letter before this offset has been redriven or discarded. */
@@ -130,11 +128,10 @@ public final class DeadLetterQueue {
         Runnable answer = () -> scan(end, then.after(_ -> act(request, end, then)));
         // What cannot be purged now is tried again with the next request.
         load(
-                then.after(
-                        _ ->
-                                discarded.purge(
-                                        index::isUndecided,
-                                        Callback.of(_ -> answer.run(), _ -> answer.run()))));
+                then.after(_ ->
+                        discarded.purge(
+                                index::isUndecided,
+                                Callback.of(_ -> answer.run(), _ -> answer.run()))));
     }
 
     private void load(Callback<Boolean> then) {
@@ -150,22 +147,20 @@ public final class DeadLetterQueue {
                 .log()
                 .cursor(
                         DeadLetterIndex.CURSOR,
-                        then.after(
-                                found -> {
-                                    index =
-                                            found.map(DeadLetterIndex::decode)
-                                                    .orElseGet(DeadLetterIndex::new);
-                                    purgesSeen = -1;
-                                    saved = index.scanned();
-                                    Callback.all(
-                                            List.copyOf(groups.earlierCursors().entrySet()),
-                                            this::loadEarlier,
-                                            then.after(
-                                                    _ -> {
-                                                        loaded = true;
-                                                        then.done(true);
-                                                    }));
-                                }));
+                        then.after(found -> {
+                            index =
+                                    found.map(DeadLetterIndex::decode)
+                                            .orElseGet(DeadLetterIndex::new);
+                            purgesSeen = -1;
+                            saved = index.scanned();
+                            Callback.all(
+                                    List.copyOf(groups.earlierCursors().entrySet()),
+                                    this::loadEarlier,
+                                    then.after(_ -> {
+                                        loaded = true;
+                                        then.done(true);
+                                    }));
+                        }));
     }
 
     private void loadEarlier(Map.Entry<String, String> cursor, Callback<Boolean> then) {
@@ -173,13 +168,12 @@ public final class DeadLetterQueue {
                 .log()
                 .cursor(
                         cursor.getValue(),
-                        then.after(
-                                found -> {
-                                    long position = found.map(Log.Cursor::position).orElse(0L);
-                                    redrivenBefore.put(cursor.getKey(), position);
-                                    index.removeBefore(cursor.getKey(), position);
-                                    then.done(true);
-                                }));
+                        then.after(found -> {
+                            long position = found.map(Log.Cursor::position).orElse(0L);
+                            redrivenBefore.put(cursor.getKey(), position);
+                            index.removeBefore(cursor.getKey(), position);
+                            then.done(true);
+                        }));
     }
 
     private void scan(long end, Callback<Boolean> then) {
@@ -192,17 +186,15 @@ public final class DeadLetterQueue {
         partition.read(
                 index.scanned(),
                 (int) Math.min(DeadLetterReader.PAGE, end - index.scanned()),
-                then.after(
-                        records -> {
-                            records.forEach(this::index);
-                            index.scannedTo(
-                                    records.isEmpty() ? end : records.getLast().offset() + 1);
-                            if (loop.now() > deadline) {
-                                then.done(true);
-                            } else {
-                                scan(end, then);
-                            }
-                        }));
+                then.after(records -> {
+                    records.forEach(this::index);
+                    index.scannedTo(records.isEmpty() ? end : records.getLast().offset() + 1);
+                    if (loop.now() > deadline) {
+                        then.done(true);
+                    } else {
+                        scan(end, then);
+                    }
+                }));
     }
 
     private void forgetRemoved() {
@@ -286,12 +278,11 @@ public final class DeadLetterQueue {
                             group,
                             chosen,
                             true,
-                            then.after(
-                                    _ -> {
-                                        decided.addAll(chosen);
-                                        countDiscarded(group, chosen.size());
-                                        discarded.purge(index::isUndecided, reply);
-                                    }));
+                            then.after(_ -> {
+                                decided.addAll(chosen);
+                                countDiscarded(group, chosen.size());
+                                discarded.purge(index::isUndecided, reply);
+                            }));
         }
     }
 
@@ -312,17 +303,14 @@ public final class DeadLetterQueue {
                 new DeadLetterScan(
                         stream, partition, index, discarded, request, loop, groups.currentNames());
         Callback<Long> found =
-                then.after(
-                        next ->
-                                then.done(
-                                        reply(
-                                                end,
-                                                scan.listed(),
-                                                List.of(),
-                                                scan.findings(
-                                                        next,
-                                                        decision(
-                                                                request.group(), scan.listed())))));
+                then.after(next ->
+                        then.done(
+                                reply(
+                                        end,
+                                        scan.listed(),
+                                        List.of(),
+                                        scan.findings(
+                                                next, decision(request.group(), scan.listed())))));
         if (index.scanned() < end) {
             found.done(request.from());
         } else {
@@ -358,39 +346,35 @@ public final class DeadLetterQueue {
         }
         reader.read(
                 offsets,
-                then.after(
-                        page -> {
-                            List<Long> sent = new ArrayList<>();
-                            Callback<Boolean> next =
-                                    then.after(
-                                            _ -> {
-                                                decided.addAll(sent);
-                                                redrive(group, page.rest(), decided, then);
-                                            });
-                            Callback.<StreamRecord, Boolean>all(
-                                    page.records(),
-                                    (record, done) -> sendBack(record, sent, done),
-                                    Callback.of(
-                                            _ -> decide(group, sent, false, next),
-                                            problem ->
-                                                    decide(
-                                                            group,
-                                                            sent,
-                                                            false,
-                                                            then.after(
-                                                                    _ -> then.failed(problem)))));
-                        }));
+                then.after(page -> {
+                    List<Long> sent = new ArrayList<>();
+                    Callback<Boolean> next =
+                            then.after(_ -> {
+                                decided.addAll(sent);
+                                redrive(group, page.rest(), decided, then);
+                            });
+                    Callback.<StreamRecord, Boolean>all(
+                            page.records(),
+                            (record, done) -> sendBack(record, sent, done),
+                            Callback.of(
+                                    _ -> decide(group, sent, false, next),
+                                    problem ->
+                                            decide(
+                                                    group,
+                                                    sent,
+                                                    false,
+                                                    then.after(_ -> then.failed(problem)))));
+                }));
     }
 
     private void sendBack(StreamRecord record, List<Long> sent, Callback<Boolean> then) {
         groups.sendBack(
                 Objects.requireNonNull(StoredDeadLetter.of(record)),
                 StoredDeadLetter.id(stream, partition.index(), record.offset()),
-                then.after(
-                        _ -> {
-                            sent.add(record.offset());
-                            then.done(true);
-                        }));
+                then.after(_ -> {
+                    sent.add(record.offset());
+                    then.done(true);
+                }));
     }
 
     private void decide(String group, List<Long> offsets, boolean discard, Callback<Boolean> then) {

@@ -41,19 +41,18 @@ public final class DeadLetterQueues {
     /** Any thread. */
     public void handle(
             Partition partition, DeadLetterRequest request, Callback<DeadLetterReply> then) {
-        loop.execute(
-                () -> {
-                    long askedAt = loop.now();
-                    operations.submit(
-                            done -> {
-                                if (partition.isClosed()) {
-                                    done.failed(StreamException.leaderChanged(partition.index()));
-                                } else {
-                                    of(partition).handle(request, askedAt, done);
-                                }
-                            },
-                            then);
-                });
+        loop.execute(() -> {
+            long askedAt = loop.now();
+            operations.submit(
+                    done -> {
+                        if (partition.isClosed()) {
+                            done.failed(StreamException.leaderChanged(partition.index()));
+                        } else {
+                            of(partition).handle(request, askedAt, done);
+                        }
+                    },
+                    then);
+        });
     }
 
     /** Lets the queues look at what retention is about to remove, unless they are doing so. */

@@ -29,24 +29,18 @@ record DeadLetterReader(Partition partition) {
         partition.read(
                 first,
                 (int) span,
-                then.after(
-                        records -> {
-                            long last =
-                                    records.isEmpty() ? Long.MAX_VALUE : records.getLast().offset();
-                            int covered =
-                                    (int) offsets.stream().takeWhile(each -> each <= last).count();
-                            then.done(
-                                    new Page(
-                                            records.stream()
-                                                    .filter(
-                                                            each ->
-                                                                    Collections.binarySearch(
-                                                                                    offsets,
-                                                                                    each.offset())
-                                                                            >= 0)
-                                                    .toList(),
-                                            offsets.subList(covered, offsets.size())));
-                        }));
+                then.after(records -> {
+                    long last = records.isEmpty() ? Long.MAX_VALUE : records.getLast().offset();
+                    int covered = (int) offsets.stream().takeWhile(each -> each <= last).count();
+                    then.done(
+                            new Page(
+                                    records.stream()
+                                            .filter(each ->
+                                                    Collections.binarySearch(offsets, each.offset())
+                                                            >= 0)
+                                            .toList(),
+                                    offsets.subList(covered, offsets.size())));
+                }));
     }
 
     void list(List<Long> offsets, List<StreamRecord> listed, long bytes, Callback<Boolean> then) {
@@ -56,17 +50,13 @@ record DeadLetterReader(Partition partition) {
         }
         read(
                 offsets,
-                then.after(
-                        page -> {
-                            listed.addAll(page.records());
-                            list(
-                                    page.rest(),
-                                    listed,
-                                    bytes
-                                            + page.records().stream()
-                                                    .mapToLong(StreamRecord::size)
-                                                    .sum(),
-                                    then);
-                        }));
+                then.after(page -> {
+                    listed.addAll(page.records());
+                    list(
+                            page.rest(),
+                            listed,
+                            bytes + page.records().stream().mapToLong(StreamRecord::size).sum(),
+                            then);
+                }));
     }
 }

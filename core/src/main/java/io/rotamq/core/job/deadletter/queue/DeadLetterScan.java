@@ -156,17 +156,14 @@ final class DeadLetterScan {
             partition.read(
                     from,
                     (int) (last - from + 1),
-                    then.after(
-                            records -> {
-                                records.stream()
-                                        .filter(each -> each.offset() <= last)
-                                        .forEach(this::add);
-                                if (records.isEmpty() || records.getLast().offset() >= last) {
-                                    then.done(true);
-                                } else {
-                                    read(records.getLast().offset() + 1, then);
-                                }
-                            }));
+                    then.after(records -> {
+                        records.stream().filter(each -> each.offset() <= last).forEach(this::add);
+                        if (records.isEmpty() || records.getLast().offset() >= last) {
+                            then.done(true);
+                        } else {
+                            read(records.getLast().offset() + 1, then);
+                        }
+                    }));
         }
 
         private void add(StreamRecord record) {

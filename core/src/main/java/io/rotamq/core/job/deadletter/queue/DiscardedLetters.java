@@ -35,19 +35,16 @@ final class DiscardedLetters {
                 .log()
                 .cursor(
                         DeadLetterIndex.DISCARDED_CURSOR,
-                        then.after(
-                                found -> {
-                                    offsets = new OffsetSet();
-                                    ByteBuffer in =
-                                            ByteBuffer.wrap(
-                                                    found.isPresent()
-                                                            ? found.get().state()
-                                                            : new byte[0]);
-                                    if (in.hasRemaining() && in.get() == VERSION) {
-                                        offsets.readFrom(in);
-                                    }
-                                    then.done(true);
-                                }));
+                        then.after(found -> {
+                            offsets = new OffsetSet();
+                            ByteBuffer in =
+                                    ByteBuffer.wrap(
+                                            found.isPresent() ? found.get().state() : new byte[0]);
+                            if (in.hasRemaining() && in.get() == VERSION) {
+                                offsets.readFrom(in);
+                            }
+                            then.done(true);
+                        }));
     }
 
     /**
@@ -68,11 +65,10 @@ final class DiscardedLetters {
         purgeFrom(
                 unpurged,
                 due,
-                then.after(
-                        _ -> {
-                            unpurged = NONE;
-                            then.done(true);
-                        }));
+                then.after(_ -> {
+                    unpurged = NONE;
+                    then.done(true);
+                }));
     }
 
     private void purgeFrom(long from, LongPredicate due, Callback<Long> then) {
@@ -87,16 +83,15 @@ final class DiscardedLetters {
         partition.read(
                 first,
                 PAGE,
-                then.after(
-                        page -> {
-                            purges.purge(
-                                    partition,
-                                    page.stream().filter(each -> due.test(each.offset())).toList());
-                            purgeFrom(
-                                    page.isEmpty() ? partition.end() : page.getLast().offset() + 1,
-                                    due,
-                                    then);
-                        }));
+                then.after(page -> {
+                    purges.purge(
+                            partition,
+                            page.stream().filter(each -> due.test(each.offset())).toList());
+                    purgeFrom(
+                            page.isEmpty() ? partition.end() : page.getLast().offset() + 1,
+                            due,
+                            then);
+                }));
     }
 
     boolean contains(long offset) {

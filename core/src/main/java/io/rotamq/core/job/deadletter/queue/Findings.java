@@ -38,14 +38,9 @@ public record Findings(
         return new Findings(
                 in.number(),
                 in.list(in::number),
-                in.list(
-                        () ->
-                                new DeadLetterCause(
-                                        in.text(),
-                                        in.text(),
-                                        in.number(),
-                                        in.number(),
-                                        in.number())),
+                in.list(() ->
+                        new DeadLetterCause(
+                                in.text(), in.text(), in.number(), in.number(), in.number())),
                 in.constant(Decision.values()));
     }
 }

@@ -66,11 +66,10 @@ final class RetentionWarning {
         long offset = near(partition.end(), retention.maxMessages());
         partition.search(
                 record -> record.time() >= time && record.position() >= position,
-                then.after(
-                        safe -> {
-                            update(index.groupsBefore(Math.max(safe, offset)), event, text);
-                            then.done(true);
-                        }));
+                then.after(safe -> {
+                    update(index.groupsBefore(Math.max(safe, offset)), event, text);
+                    then.done(true);
+                }));
     }
 
     private static long near(long end, long limit) {
