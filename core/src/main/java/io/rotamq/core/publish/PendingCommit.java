@@ -184,7 +184,8 @@ public final class PendingCommit {
 
     private void write() {
         written = true;
-        boolean wrote = mustCommit;
+        // A duplicate writes nothing, but its first copy may still be uncommitted.
+        boolean wrote = mustCommit || stored.isDuplicate();
         boolean referenced = !stored.releaseIfUnshared();
         if (referenced) {
             messageStore.put(message, stored);

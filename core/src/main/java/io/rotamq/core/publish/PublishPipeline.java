@@ -412,10 +412,6 @@ public final class PublishPipeline {
             return;
         }
         commit.orderAfter(unwrittenForwards);
-        if (message.qos() == 2) {
-            // A duplicate writes nothing, but the first copy may still be uncommitted.
-            commit.mustCommit();
-        }
         commit.onSettled(() -> {
             if (commit.hasFailed()) {
                 callback.failed();

@@ -22,6 +22,7 @@ import io.rotamq.core.publish.route.Routes;
 import io.rotamq.core.session.flow.SendQuota;
 import io.rotamq.core.session.flow.Window;
 import io.rotamq.core.store.MessageRef;
+import io.rotamq.core.store.StoredMessage;
 import io.rotamq.mqtt.topic.SubscriptionFilter;
 import java.util.Collection;
 import java.util.List;
@@ -392,6 +393,8 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
                 && (message.qos() < 2
                         || SessionTransfer.isFirstCopy(this, port, message, message.arrival()))) {
             outbox.deliverDirect(message, grant);
+        } else if (message.stored() instanceof StoredMessage stored) {
+            stored.markDuplicate();
         }
     }
 

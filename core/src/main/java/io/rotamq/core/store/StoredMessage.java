@@ -41,6 +41,7 @@ public final class StoredMessage {
     private volatile boolean written;
     private volatile boolean confirmed;
     private volatile boolean failed;
+    private volatile boolean duplicate;
 
     /**
      * A message whose references are written by several shards.
@@ -138,6 +139,15 @@ public final class StoredMessage {
 
     public boolean isWritten() {
         return written;
+    }
+
+    /** A session has skipped the message, because it has had another copy. */
+    public void markDuplicate() {
+        duplicate = true;
+    }
+
+    public boolean isDuplicate() {
+        return duplicate;
     }
 
     /** Whether the publisher's acknowledgement waits for that shard. */

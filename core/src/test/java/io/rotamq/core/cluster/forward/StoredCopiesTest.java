@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** With one replica, messages for a stored session on another node wait on the publisher's disk. */
@@ -94,6 +95,27 @@ class StoredCopiesTest {
         world.pass(2_000);
 
         assertThat(subscriber.news()).isIn(List.of(), List.of("1"), List.of("1", "2"));
+    }
+
+    /** A session that has just moved skips a repeat, whose first copy may not be committed. */
+    @ParameterizedTest
+    @CsvSource({"0, 1", "1, 1", "0, 2", "1, 2"})
+    void aRepeatIsNotConfirmedBeforeItsFirstCopy(int shard, int qos) {
+        subscriber("n3", "a");
+        ClusterClient moved = world.box("n1").client(shard, "a");
+        ClusterClient publisher = client("n2", "p");
+        moved.drop();
+        world.pass(500);
+        world.box("n1").storing = false;
+        publish(publisher, qos, "1");
+        assertThat(publisher.answers()).isNotEmpty();
+
+        world.restart("n2", kill("n2"));
+        world.pass(1_000);
+        world.restart("n1", kill("n1"));
+        world.pass(2_000);
+
+        assertThat(client("n1", "a").news()).containsExactly("1");
     }
 
     @Test

@@ -35,9 +35,9 @@ class RoamingTest {
         assertThat(receptions).isGreaterThan(SEEDS);
     }
 
-    /** Each of these has once had a message out of order, or a late will. */
+    /** Each of these has once had a message lost or out of order, or a late will. */
     @ParameterizedTest
-    @ValueSource(longs = {60, 942, 1123, 4259})
+    @ValueSource(longs = {60, 942, 1123, 4259, 228_324})
     void keepsThatOrderUnderRareFaults(long seed) {
         assertThat(SeedRunner.run(Plan.roaming(seed), 500)).isPositive();
     }
