@@ -147,6 +147,33 @@ class ClusterKeyQueueLossTest {
         assertThat(pool.received.get("local")).containsExactly(0, 1, 2);
     }
 
+    @Test
+    void aGroupOfCleanSessionsWaitsForAnOwnerThatHasLostOnlyItsLease() {
+        everyKeyGoesOn(1);
+        List.copyOf(pool.workers.values()).forEach(each -> each.unsubscribe(KeyQueueCluster.GROUP));
+        pool.workers.clear();
+        pool.pass(1_000);
+        ClusterClient worker = new ClusterClient(pool.world.box(followers.getFirst()).node, 0, "w");
+        worker.connect(10, 0);
+        pool.pass(500);
+        pool.workers.put("w", worker.subscribe(KeyQueueCluster.GROUP, 1).stuck());
+        pool.pass(1_000);
+        pool.publish(followers.getFirst(), "late", 2);
+        pool.settle();
+
+        loseLease(keeper);
+        pool.pass(1_000);
+        pool.publish(followers.getFirst(), "late", 1);
+        worker.acknowledgeOne();
+        pool.pass(5_000);
+        pool.finish();
+        allowRegistration(keeper);
+        pool.pass(5_000);
+        pool.finish();
+
+        assertThat(pool.received.get("late")).containsExactly(0, 1, 2, 3);
+    }
+
     /** The node stays unregistered, because the registry refuses its writes. */
     private void loseLease(String node) {
         pool.world.box(node).registry.setFull(true);

@@ -109,7 +109,7 @@ public final class KeyQueueOwnership {
         OwnershipState known = states.get(group);
         if (known == null) {
             QueuedMessages queued =
-                    new QueuedMessages(shard, group, recovered.takeGeneration(group));
+                    new QueuedMessages(shard, group, recovered.generation(group));
             states.put(
                     group, new OwnershipState(group, queued, new DispatchedMessages(shard, group)));
             locks().handOver(group, HandOverStage.MERGING);
@@ -152,6 +152,7 @@ public final class KeyQueueOwnership {
         if (owner == null || recovered.isRecovering(group.toString())) {
             return;
         }
+        recovered.forgetGeneration(group);
         if (isSelf(owner)) {
             becomeOwner(state);
         } else {
@@ -163,8 +164,10 @@ public final class KeyQueueOwnership {
     private void forget(OwnershipState state) {
         states.remove(state.group);
         Group current = routes.group(state.group.shareName(), state.group.filter());
-        if (current == null || current.equals(state.group)) {
-            state.queued.forget(); // otherwise the record is that of its successor
+        // The record may be that of a successor, or of recovered messages that wait for one.
+        if ((current == null || current.equals(state.group)) && !recovered.hasUnplaced(state.group)) {
+            recovered.forgetGeneration(state.group);
+            state.queued.forget();
         }
         state.dispatched.forget();
         endHandOver(state);
@@ -225,14 +228,17 @@ public final class KeyQueueOwnership {
             locks().handOver(state.group, HandOverStage.MERGING);
             startQuery(state);
         } else if (state.awaited.removeIf(
-                peer -> !peer.isLive() && !isAlwaysAwaited(peer, state))) {
+                peer -> !peer.isLive() && !(peer.hasStore() && awaitsLost(state.group)))) {
             finishRound(state);
         }
     }
 
-    /** A lost node's messages will be recovered, and newer ones must not overtake them. */
-    private static boolean isAlwaysAwaited(Peer peer, OwnershipState state) {
-        return peer.hasStore() && state.group.isDurable();
+    /**
+     * Newer messages must not overtake those of a lost node, which may have lost only its lease.
+     * Without replicas it may stay away for good, so only stored messages are worth the wait.
+     */
+    private boolean awaitsLost(Group group) {
+        return membership.isReplicated() || group.isDurable();
     }
 
     private void startQuery(OwnershipState state) {
@@ -249,7 +255,7 @@ public final class KeyQueueOwnership {
         state.adopted = new HashMap<>();
         state.stillSending.clear();
         state.awaited.clear();
-        state.awaited.addAll(state.group.isDurable() ? membership.liveOrLost() : membership.live());
+        state.awaited.addAll(awaitsLost(state.group) ? membership.liveOrLost() : membership.live());
         // No peer can report a delivery that still waits here, such as for a stalled disk.
         state.locksToVerify = new ArrayList<>(locks().remoteLocks(state.group));
         state.locksToVerify.removeAll(deliveries.unansweredLocks(state.group));

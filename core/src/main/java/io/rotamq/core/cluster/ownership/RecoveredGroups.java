@@ -30,8 +30,17 @@ public final class RecoveredGroups {
         generations.put(record.group(), record.generation());
     }
 
-    @Nullable Long takeGeneration(Group group) {
-        return generations.remove(group.toString());
+    /** The stored generation; null if there is none, or the group's state has taken it over. */
+    @Nullable Long generation(Group group) {
+        return generations.get(group.toString());
+    }
+
+    void forgetGeneration(Group group) {
+        generations.remove(group.toString());
+    }
+
+    boolean hasUnplaced(Group group) {
+        return recovering.contains(group.toString());
     }
 
     /** Names the groups with messages that are not in their backlogs yet; true if that is news. */

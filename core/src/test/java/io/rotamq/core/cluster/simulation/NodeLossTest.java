@@ -47,6 +47,12 @@ class NodeLossTest {
         assertThat(SeedRunner.run(Plan.replicated(1530), 500)).isPositive();
     }
 
+    /** The group ends and begins again while an adopted owner's backlog still waits for it. */
+    @Test
+    void keepsTheOrderOfABacklogThatIsAdoptedTwice() {
+        assertThat(SeedRunner.run(Plan.replicated(215_045), 500)).isPositive();
+    }
+
     @Test
     void aSeedRepeatsExactly() {
         assertThat(SeedRunner.trace(Plan.replicated(1297), 500))
