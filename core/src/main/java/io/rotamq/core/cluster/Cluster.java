@@ -67,12 +67,7 @@ public final class Cluster {
         this.channels = new Channels(ports.link());
         this.node = node;
         this.shards = new ClusterShard[node.shards()];
-        this.membership =
-                new Membership(
-                        ports.node(),
-                        !ports.adopter().isEmpty(),
-                        ports.settings().replicated(),
-                        peers);
+        this.membership = new Membership(ports.node(), !ports.adopter().isEmpty(), peers);
         this.persistentRoutes = new PersistentRoutes(ports.incarnation());
         this.remoteRoutes =
                 new RemoteRoutes(node, peers, ports.link(), persistentRoutes, this::peerLost);

@@ -28,8 +28,8 @@ final class ClusterSteps {
                                     """
                                     Stop all nodes before you upgrade them, or first [raise the
                                     replicas](replication.md) on 1.2.0. Clients get in once all nodes are back. From
-                                    then on, a dead node's clients are refused until it returns or you run
-                                    `rotamq cluster remove NODE --force`
+                                    then on, a dead node's clients are refused, and plain `key_shared` groups may wait
+                                    for it, until it returns or you run `rotamq cluster remove NODE --force`
                                     """)
                             .shownBy(node -> oneReplica(node.settings())),
                     step(

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 public final class Membership {
     private final String self;
     private final boolean adopted;
-    private final boolean replicated;
     private final Peers peers;
 
     private volatile boolean complete;
@@ -26,12 +25,10 @@ public final class Membership {
 
     /**
      * @param adopted whether another node runs this one, only to hand its state over
-     * @param replicated whether the others adopt a lost node
      */
-    public Membership(String self, boolean adopted, boolean replicated, Peers peers) {
+    public Membership(String self, boolean adopted, Peers peers) {
         this.self = self;
         this.adopted = adopted;
-        this.replicated = replicated;
         this.peers = peers;
         this.leaving = adopted;
     }
@@ -43,10 +40,6 @@ public final class Membership {
 
     public boolean isAdopted() {
         return adopted;
-    }
-
-    public boolean isReplicated() {
-        return replicated;
     }
 
     /** Whether the view has ever described all nodes, including those known only from the disks. */

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * owner dispatches one message per key at a time, and the other nodes forward their messages to it.
  * Nodes with the same membership view compute the same owner ({@link RendezvousHash}).
  *
- * <p>A new owner queries all other nodes, and dispatches nothing until they have answered or lost
- * their leases. A queried node sends its messages to the new owner, refuses deliveries from the
+ * <p>A new owner queries all other nodes, and dispatches nothing until they have answered or are
+ * removed. A queried node sends its messages to the new owner, refuses deliveries from the
  * previous owner, hands over its own queued messages, and then reports the keys that its workers
  * have locked. So no key is dispatched twice or out of order. The owner may change again at any
  * moment, since {@link BacklogMerge} puts the parts of a backlog together. If an owner crashes, the
@@ -227,18 +227,9 @@ public final class KeyQueueOwnership {
 
             locks().handOver(state.group, HandOverStage.MERGING);
             startQuery(state);
-        } else if (state.awaited.removeIf(
-                peer -> !peer.isLive() && !(peer.hasStore() && awaitsLost(state.group)))) {
+        } else if (state.awaited.removeIf(peer -> !peer.isLive() && !peer.hasStore())) {
             finishRound(state);
         }
-    }
-
-    /**
-     * Newer messages must not overtake those of a lost node, which may have lost only its lease.
-     * Without replicas it may stay away for good, so only stored messages are worth the wait.
-     */
-    private boolean awaitsLost(Group group) {
-        return membership.isReplicated() || group.isDurable();
     }
 
     private void startQuery(OwnershipState state) {
@@ -255,7 +246,8 @@ public final class KeyQueueOwnership {
         state.adopted = new HashMap<>();
         state.stillSending.clear();
         state.awaited.clear();
-        state.awaited.addAll(awaitsLost(state.group) ? membership.liveOrLost() : membership.live());
+        // A lost node may have older messages: in its store, or if it has lost only its lease.
+        state.awaited.addAll(membership.liveOrLost());
         // No peer can report a delivery that still waits here, such as for a stalled disk.
         state.locksToVerify = new ArrayList<>(locks().remoteLocks(state.group));
         state.locksToVerify.removeAll(deliveries.unansweredLocks(state.group));
