@@ -103,16 +103,20 @@ public final class KeyWorker {
         try {
             boolean leaving = false;
             while (!leaving || takeSome() || !held.isEmpty()) {
-                Order next = order.getAndSet(null);
-                if (next == Order.KILL) {
-                    breakOff();
-                    return;
-                } else if (next == Order.BREAK) {
-                    breakOff();
-                    client = broker.apply(connect);
-                } else if (next == Order.LEAVE) {
-                    client.unsubscribe(filter);
-                    leaving = true;
+                switch (order.getAndSet(null)) {
+                    case KILL -> {
+                        breakOff();
+                        return;
+                    }
+                    case BREAK -> {
+                        breakOff();
+                        client = broker.apply(connect);
+                    }
+                    case LEAVE -> {
+                        client.unsubscribe(filter);
+                        leaving = true;
+                    }
+                    case null -> {}
                 }
                 takeSome();
                 finishWhatIsDue();

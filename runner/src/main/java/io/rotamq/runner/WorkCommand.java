@@ -128,7 +128,7 @@ public final class WorkCommand implements Callable<Integer> {
                 first != null && (first.startsWith("$share/") || !isFirstAfterDelimiter()),
                 "the filter is missing; give it before --, as in: rotamq work '$share/NAME/TOPICS'"
                         + " -- COMMAND, or name a group with --group NAME");
-        return command;
+        return List.copyOf(command);
     }
 
     /** Without a filter before {@code --}, picocli takes the program for it. */

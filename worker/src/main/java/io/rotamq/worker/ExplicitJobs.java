@@ -115,7 +115,7 @@ final class ExplicitJobs {
                     ? REPORT_NANOS
                     : TimeUnit.MILLISECONDS.toNanos(Long.parseLong(millis))
                             / EXTENSIONS_PER_TIMEOUT;
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return REPORT_NANOS; // A publisher's property, in a group without a timeout.
         }
     }

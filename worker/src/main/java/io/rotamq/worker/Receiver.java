@@ -69,7 +69,7 @@ final class Receiver implements Connector.Listener {
             if (admit(settleTopic != null)) {
                 dispatch(message, packet, delivery(message, settleTopic, acknowledge));
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             stop("interrupted");
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {

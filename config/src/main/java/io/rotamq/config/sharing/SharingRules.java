@@ -215,7 +215,7 @@ public final class SharingRules implements GroupRules {
                 exposed.addAll(kept.optionKeys());
             }
         }
-        return again;
+        return List.copyOf(again);
     }
 
     /**

@@ -45,7 +45,7 @@ record BacklogLosses(GroupDirectory groups, Supplier<GroupReport> reports) {
                                         false)));
             }
         }
-        return losses;
+        return List.copyOf(losses);
     }
 
     Loss over(GroupName name, Retention limits) throws ApiException {

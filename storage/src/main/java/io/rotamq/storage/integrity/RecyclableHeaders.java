@@ -64,7 +64,7 @@ public final class RecyclableHeaders {
                     offsets.add(start + type);
                 }
                 if (block.length < LogBlock.SIZE) {
-                    return offsets;
+                    return List.copyOf(offsets);
                 }
             }
         } catch (NoSuchFileException removedByARunningBroker) {

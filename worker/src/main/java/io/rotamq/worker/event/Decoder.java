@@ -55,7 +55,7 @@ public interface Decoder {
     private static long number(String name, String value) {
         try {
             return Long.parseLong(value.strip());
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             // Without the cause: its message repeats the value unescaped.
             throw new IllegalArgumentException(
                     "the user property '" + name + "' is not an integer: " + Printable.of(value));

@@ -60,7 +60,7 @@ public record Message(
     public Optional<Instant> time() {
         try {
             return brokerProperty("time").map(Instant::parse);
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException _) {
             return Optional.empty(); // In a plain group, a publisher can imitate the broker.
         }
     }

@@ -94,7 +94,7 @@ public record StreamPosition(String streamId, int partition, long offset, String
         long number;
         try {
             number = Long.parseLong(value);
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             number = -1;
         }
         if (number < 0 || number > max) {

@@ -106,7 +106,7 @@ public final class Gate<T extends Transaction> {
             effect = handler.prepare(event);
         } catch (Exception e) {
             effect =
-                    (unused, transaction) -> {
+                    (_, transaction) -> {
                         throw e;
                     };
         }

@@ -98,7 +98,7 @@ public final class GateBuilder<T extends Transaction> {
                 true,
                 event -> {
                     V value = preparation.prepare(event);
-                    return (unused, transaction) -> effect.apply(value, transaction);
+                    return (_, transaction) -> effect.apply(value, transaction);
                 });
     }
 

@@ -59,7 +59,7 @@ final class Connections implements AutoCloseable {
         }
         try {
             sql.connection().rollback();
-        } catch (SQLException e) {
+        } catch (SQLException _) {
             // After a database restart the idle connections are broken too.
             discard(sql);
             discardIdle();

@@ -89,7 +89,7 @@ final class DatabaseId {
     private static String hostName() {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/hostname"));
-        } catch (IOException notLinux) {
+        } catch (IOException _) {
             return "";
         }
     }

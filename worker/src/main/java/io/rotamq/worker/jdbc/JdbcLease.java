@@ -177,7 +177,7 @@ final class JdbcLease implements Lease<JdbcTransaction> {
         try {
             boolean fenced = failure instanceof StoreException && failure.getCause() == null;
             return fenced || sql.connection().isClosed();
-        } catch (SQLException e) {
+        } catch (SQLException _) {
             return true;
         }
     }

@@ -41,7 +41,7 @@ final class PoolerGuard {
                 disableIfPooled(connection, type, driver);
                 checked.add(driver);
             }
-        } catch (ReflectiveOperationException e) {
+        } catch (ReflectiveOperationException _) {
             reportUnknownDriver();
         }
     }
@@ -49,7 +49,7 @@ final class PoolerGuard {
     static Class<?> driverType(Connection connection) throws ClassNotFoundException {
         try {
             return Class.forName(DRIVER_CONNECTION);
-        } catch (ClassNotFoundException e) {
+        } catch (ClassNotFoundException _) {
             return Class.forName(DRIVER_CONNECTION, false, connection.getClass().getClassLoader());
         }
     }

@@ -63,7 +63,7 @@ public record Progress(
                     in.done(),
                     in.hasMore() ? (int) in.number() : 0,
                     in.spans());
-        } catch (NumberFormatException | IndexOutOfBoundsException e) {
+        } catch (NumberFormatException | IndexOutOfBoundsException _) {
             return null;
         }
     }

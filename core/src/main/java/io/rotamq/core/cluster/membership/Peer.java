@@ -289,7 +289,7 @@ public final class Peer implements LogSubject {
         all.sort(
                 Comparator.comparingLong(RemoteSession::joined)
                         .thenComparing(RemoteSession::clientId));
-        return all;
+        return List.copyOf(all);
     }
 
     @Override

@@ -29,11 +29,11 @@ import org.jspecify.annotations.Nullable;
  * Nodes with the same membership view compute the same owner ({@link RendezvousHash}).
  *
  * <p>A new owner queries all other nodes, and dispatches nothing until they have answered or are
- * removed. A queried node sends its messages to the new owner, refuses deliveries from the
- * previous owner, hands over its own queued messages, and then reports the keys that its workers
- * have locked. So no key is dispatched twice or out of order. The owner may change again at any
- * moment, since {@link BacklogMerge} puts the parts of a backlog together. If an owner crashes, the
- * other nodes still report their locks; its queued messages remain on its disk.
+ * removed. A queried node sends its messages to the new owner, refuses deliveries from the previous
+ * owner, hands over its own queued messages, and then reports the keys that its workers have
+ * locked. So no key is dispatched twice or out of order. The owner may change again at any moment,
+ * since {@link BacklogMerge} puts the parts of a backlog together. If an owner crashes, the other
+ * nodes still report their locks; its queued messages remain on its disk.
  *
  * <p>A paged backlog takes long to move, so its node reports the locks early as well. If no other
  * node is awaited, the new owner then dispatches those messages as they arrive, but no newer ones.
@@ -108,8 +108,7 @@ public final class KeyQueueOwnership {
     public void manage(Group group) {
         OwnershipState known = states.get(group);
         if (known == null) {
-            QueuedMessages queued =
-                    new QueuedMessages(shard, group, recovered.generation(group));
+            QueuedMessages queued = new QueuedMessages(shard, group, recovered.generation(group));
             states.put(
                     group, new OwnershipState(group, queued, new DispatchedMessages(shard, group)));
             locks().handOver(group, HandOverStage.MERGING);
@@ -165,7 +164,8 @@ public final class KeyQueueOwnership {
         states.remove(state.group);
         Group current = routes.group(state.group.shareName(), state.group.filter());
         // The record may be that of a successor, or of recovered messages that wait for one.
-        if ((current == null || current.equals(state.group)) && !recovered.hasUnplaced(state.group)) {
+        if ((current == null || current.equals(state.group))
+                && !recovered.hasUnplaced(state.group)) {
             recovered.forgetGeneration(state.group);
             state.queued.forget();
         }

@@ -9,6 +9,7 @@ import io.rotamq.core.stream.model.GateOptions;
 import io.rotamq.core.stream.model.StreamDefinition;
 import io.rotamq.core.stream.model.StreamException;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -112,6 +113,6 @@ public final class StreamGates {
         for (GateFigure figure : GateFigure.values()) {
             sums.putIfAbsent(figure, context.counts.getOrDefault(figure, 0L));
         }
-        return sums;
+        return Collections.unmodifiableMap(sums);
     }
 }

@@ -87,7 +87,7 @@ final class RemovalPlan {
                             precedes(range, last) || isOfOneAge(range, now)));
         }
         removals.add(cut.of(last, excess, isOfOneAge(last, now)));
-        return removals;
+        return List.copyOf(removals);
     }
 
     private static boolean precedes(RecordRange range, RecordRange later) {

@@ -204,7 +204,7 @@ public final class PartitionLeases {
                 revision++;
             }
         }
-        return ended;
+        return List.copyOf(ended);
     }
 
     public Stream<OfflineWorker> away(long now) {

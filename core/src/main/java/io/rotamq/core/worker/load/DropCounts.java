@@ -4,6 +4,7 @@ import io.rotamq.core.plaingroup.strategy.Message;
 import io.rotamq.core.port.DropReason;
 import io.rotamq.core.port.LogSubject;
 import io.rotamq.core.port.Meter;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -69,7 +70,7 @@ public final class DropCounts {
                 map.put(reason, count);
             }
         }
-        return map;
+        return Collections.unmodifiableMap(map);
     }
 
     private synchronized AtomicLongArray create() {

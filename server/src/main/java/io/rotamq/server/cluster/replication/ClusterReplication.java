@@ -143,24 +143,25 @@ public final class ClusterReplication implements AutoCloseable {
         if (MajorityRecovery.isRequested(settings.directory())) {
             return;
         }
-        if (e.conflict() instanceof ClusterConflict.RecoveredByAnother) {
-            LOG.warn("rotamq cluster recover was run on another node: joining that recovery");
-            MajorityRecovery.join(settings);
-        } else if (e.conflict() instanceof ClusterConflict.Supersedes supersedes) {
-            LOG.error(
-                    "The cluster that {} created must give way to this node's data: telling its"
-                            + " nodes to stop",
-                    supersedes.other().founder());
-            try (EtcdRegistry all = openRegistry("")) {
-                ClusterEviction.run(all, supersedes);
+        switch (e.conflict()) {
+            case ClusterConflict.RecoveredByAnother _ -> {
+                LOG.warn("rotamq cluster recover was run on another node: joining that recovery");
+                MajorityRecovery.join(settings);
             }
-        } else if (e.conflict() instanceof ClusterConflict.Superseded
-                && SupersededData.deleteIfEmpty(settings)) {
-            LOG.warn(
-                    "Other nodes have the cluster's data, and this node has stored nothing: joining"
-                            + " them");
-        } else {
-            throw e;
+            case ClusterConflict.Supersedes supersedes -> {
+                LOG.error(
+                        "The cluster that {} created must give way to this node's data: telling its"
+                                + " nodes to stop",
+                        supersedes.other().founder());
+                try (EtcdRegistry all = openRegistry("")) {
+                    ClusterEviction.run(all, supersedes);
+                }
+            }
+            case ClusterConflict.Superseded _ when SupersededData.deleteIfEmpty(settings) ->
+                    LOG.warn(
+                            "Other nodes have the cluster's data, and this node has stored nothing:"
+                                    + " joining them");
+            default -> throw e;
         }
     }
 

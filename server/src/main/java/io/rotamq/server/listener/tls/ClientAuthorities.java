@@ -57,14 +57,14 @@ public final class ClientAuthorities {
             List<X509Certificate> path = new ArrayList<>(List.of(certificate));
             boolean configured = trusted.contains(certificate);
             if (configured && isSelfIssued(certificate)) {
-                return path;
+                return List.copyOf(path);
             }
             for (X509Certificate issuer : issuers(certificate)) {
                 if (path.addAll(from(issuer))) {
-                    return path;
+                    return List.copyOf(path);
                 }
             }
-            return configured ? path : List.of();
+            return configured ? List.copyOf(path) : List.of();
         }
 
         /** The one that lasts longest first: a renewed CA keeps its name and its key. */

@@ -106,7 +106,7 @@ public final class HttpCaller {
                 .setTlsSocketStrategy(
                         new DefaultClientTlsStrategy(
                                 settings.ca() == null
-                                        ? SSLContexts.createSystemDefault()
+                                        ? SSLContexts.createDefault()
                                         : PemReader.trusting(settings.ca()),
                                 HostnameVerificationPolicy
                                         .CLIENT, // the JDK's check refuses underscores
