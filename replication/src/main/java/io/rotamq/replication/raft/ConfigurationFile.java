@@ -1,47 +1,58 @@
 package io.rotamq.replication.raft;
 
-import io.rotamq.storage.integrity.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
-/**
- * The file with a replica's latest configuration, which outlasts its entry in the log. If Ratis
- * fails to write it, it only logs that, and leaves the file outdated or empty.
- */
+/** The file with a replica's latest configuration, which outlasts its entry in the log. */
 final class ConfigurationFile {
-    private ConfigurationFile() {}
+    private final Path file;
 
-    static Path of(RaftStorage storage) {
-        return storage.getStorageDir().getCurrentDir().toPath().resolve("raft-meta.conf");
+    /**
+     * @param directory the one with the replica's log
+     */
+    ConfigurationFile(Path directory) {
+        file = directory.resolve("raft-meta.conf");
     }
 
     /**
-     * Writes an entry unless Ratis has.
+     * Call before Ratis reads the file. On a full disk Ratis empties it and stops the replica,
+     * whose log therefore still has the entry.
      *
-     * @throws IOException if the replica must stop, so that its log keeps the entry for the next
-     *     start
+     * @throws DamageException if the replica must not start
      */
-    static void ensure(Path file, LogEntryProto entry) throws IOException {
-        if (holds(file, entry)) {
-            return;
-        }
+    void prepareStart() throws IOException {
         if (Files.exists(file) && Files.size(file) == 0) {
-            Files.delete(file); // Ratis would take it for a group without voters
+            Files.delete(file);
         }
-        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
-        DurableFiles.sync(Files.write(temporary, entry.toByteArray()));
-        DurableFiles.move(temporary, file);
+        var _ = voters();
     }
 
-    private static boolean holds(Path file, LogEntryProto entry) {
-        try {
-            LogEntryProto stored = LogEntryProto.parseFrom(Files.readAllBytes(file));
-            return stored.hasConfigurationEntry() && stored.getIndex() >= entry.getIndex();
-        } catch (IOException missingOrCutOff) {
-            return false;
+    /** Empty without a file. That has no checksum, but each peer's address repeats its id. */
+    List<RaftPeerProto> voters() throws IOException {
+        if (!Files.exists(file)) {
+            return List.of();
         }
+        try {
+            LogEntryProto entry = LogEntryProto.parseFrom(Files.readAllBytes(file));
+            List<RaftPeerProto> voters = entry.getConfigurationEntry().getPeersList();
+            if (voters.isEmpty()
+                    || !entry.getUnknownFields().asMap().isEmpty()
+                    || !entry.getConfigurationEntry().getUnknownFields().asMap().isEmpty()
+                    || !voters.stream().allMatch(ConfigurationFile::isIntact)) {
+                throw new DamageException(file, "is damaged");
+            }
+            return voters;
+        } catch (InvalidProtocolBufferException _) {
+            throw new DamageException(file, "is damaged");
+        }
+    }
+
+    private static boolean isIntact(RaftPeerProto peer) {
+        return peer.equals(PeerResolver.peer(peer.getId().toStringUtf8()).getRaftPeerProto());
     }
 }

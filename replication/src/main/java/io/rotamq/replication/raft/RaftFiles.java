@@ -1,14 +1,12 @@
 package io.rotamq.replication.raft;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
-import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +36,7 @@ final class RaftFiles {
      * @throws DamageException if the replica must not start
      */
     void verify(String self, long snapshot, long applied) throws IOException {
-        readConfiguration();
+        voters = new ConfigurationFile(directory).voters();
         boolean torn = readLog(snapshot);
         if (applied > Math.max(lastIndex, snapshot)) {
             throw new DamageException(directory, "has lost committed entries of its Raft log");
@@ -85,29 +83,5 @@ final class RaftFiles {
         if (entry.hasConfigurationEntry()) {
             voters = entry.getConfigurationEntry().getPeersList();
         }
-    }
-
-    /** The file has no checksum, but each peer's address repeats its id. */
-    private void readConfiguration() throws IOException {
-        Path file = ConfigurationFile.of(storage);
-        if (!Files.exists(file)) {
-            return;
-        }
-        try {
-            LogEntryProto entry = LogEntryProto.parseFrom(Files.readAllBytes(file));
-            voters = entry.getConfigurationEntry().getPeersList();
-            if (voters.isEmpty()
-                    || !entry.getUnknownFields().asMap().isEmpty()
-                    || !entry.getConfigurationEntry().getUnknownFields().asMap().isEmpty()
-                    || !voters.stream().allMatch(RaftFiles::isIntact)) {
-                throw new DamageException(file, "is damaged");
-            }
-        } catch (InvalidProtocolBufferException e) {
-            throw new DamageException(file, "is damaged");
-        }
-    }
-
-    private static boolean isIntact(RaftPeerProto peer) {
-        return peer.equals(PeerResolver.peer(peer.getId().toStringUtf8()).getRaftPeerProto());
     }
 }

@@ -236,6 +236,7 @@ public final class RaftHost implements AutoCloseable {
 
     private Replica add(RaftGroup group) throws IOException {
         UUID id = group.getGroupId().getUuid();
+        new ConfigurationFile(directoryOf(id).resolve("current")).prepareStart();
         try {
             manage(GroupManagementRequest.newAdd(client, server.getId(), 0, group, !hasFiles(id)));
         } catch (IOException | RuntimeException e) { // rethrown

@@ -17,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
@@ -153,21 +152,6 @@ final class StoreStateMachine extends BaseStateMachine {
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
         failToWrite("Raft log", cause);
-    }
-
-    @Override
-    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto voters) {
-        try {
-            ConfigurationFile.ensure(
-                    ConfigurationFile.of(Objects.requireNonNull(storage)),
-                    LogEntryProto.newBuilder()
-                            .setTerm(term)
-                            .setIndex(index)
-                            .setConfigurationEntry(voters)
-                            .build());
-        } catch (IOException e) {
-            failToWrite("list of replicas", e);
-        }
     }
 
     private void failToWrite(String what, Throwable cause) {

@@ -195,8 +195,9 @@ class ReplicaFaultsIT {
 
         long term = group.replica(a).term();
         group.elect(group.peers.get(2));
-        eventually().until(() -> host.fault(group.id) != null);
-        assertThat(host.fault(group.id).reason()).startsWith("cannot write its list of replicas");
+        eventually().until(() -> !group.replica(b).isRunning());
+        host.restartFailed();
+        assertThat(host.fault(group.id)).isEqualTo(ReplicaFault.CLOSED);
         assertThat(current.resolve("raft-meta"))
                 .content()
                 .contains("term=")
