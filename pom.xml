@@ -74,7 +74,11 @@
     <epoll.classifier>linux-x86_64</epoll.classifier>
     <epoll.scope>runtime</epoll.scope>
 
-    <netty.version>4.2.22.Final</netty.version>
+    <!--
+      In 4.2.22, epoll closes a half-closed channel at a reset. A TLS client that publishes and leaves while it waits
+      for admission would lose its messages; see AdmissionIT.
+    -->
+    <netty.version>4.2.21.Final</netty.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <corretto-crypto.version>2.5.0</corretto-crypto.version>
     <failsafe.version>3.3.2</failsafe.version>

@@ -15,6 +15,9 @@
   <description>What is durable, on RocksDB: the core's store and log</description>
 
   <properties>
+    <!-- That of the previous release, for PreviousRocksDbIT. -->
+    <rocksdb.previous-version>10.10.1.1</rocksdb.previous-version>
+    <maven.test.skip>false</maven.test.skip>
     <aws-sdk.version>2.61.10</aws-sdk.version>
     <test.forks>2</test.forks>
   </properties>
@@ -99,6 +102,32 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>previous-rocksdb</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${maven.test.skip}</skip>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.rocksdb</groupId>
+                  <artifactId>rocksdbjni</artifactId>
+                  <version>${rocksdb.previous-version}</version>
+                  <classifier>${rocksdb.classifier}</classifier>
+                  <overWrite>true</overWrite>
+                  <destFileName>previous-rocksdb.jar</destFileName>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -133,7 +133,9 @@ final class RocksDbOptions implements AutoCloseable {
                                 .setFilterPolicy(filter)
                                 .setCacheIndexAndFilterBlocks(true)
                                 .setPinL0FilterAndIndexBlocksInCache(true)
-                                .setFormatVersion(6));
+                                // During an upgrade, a node with RocksDB 10 may get a snapshot.
+                                .setFormatVersion(6)
+                                .setUniformCvThreshold(-1));
     }
 
     @Override

@@ -20,6 +20,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.ConnectionConfig;
@@ -31,7 +32,7 @@ import org.apache.hc.client5.http.impl.io.ManagedHttpClientConnectionFactory;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
 import org.apache.hc.client5.http.impl.routing.SystemDefaultRoutePlanner;
 import org.apache.hc.client5.http.io.HttpClientConnectionManager;
-import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
+import org.apache.hc.client5.http.ssl.ClientTlsStrategyBuilder;
 import org.apache.hc.client5.http.ssl.DefaultHostnameVerifier;
 import org.apache.hc.client5.http.ssl.HostnameVerificationPolicy;
 import org.apache.hc.core5.http.ClassicHttpResponse;
@@ -102,15 +103,20 @@ public final class HttpCaller {
 
     private static HttpClientConnectionManager connections(HttpSettings settings)
             throws IOException {
+        SSLContext tls =
+                settings.ca() == null
+                        ? SSLContexts.createDefault()
+                        : PemReader.trusting(settings.ca());
         return PoolingHttpClientConnectionManagerBuilder.create()
                 .setTlsSocketStrategy(
-                        new DefaultClientTlsStrategy(
-                                settings.ca() == null
-                                        ? SSLContexts.createDefault()
-                                        : PemReader.trusting(settings.ca()),
-                                HostnameVerificationPolicy
-                                        .CLIENT, // the JDK's check refuses underscores
-                                new DefaultHostnameVerifier()))
+                        ClientTlsStrategyBuilder.create()
+                                .setSslContext(tls)
+                                // Java's security settings decide, as for all other connections.
+                                .setCiphers(tls.getDefaultSSLParameters().getCipherSuites())
+                                // The JDK's check refuses underscores.
+                                .setHostVerificationPolicy(HostnameVerificationPolicy.CLIENT)
+                                .setHostnameVerifier(new DefaultHostnameVerifier())
+                                .buildClassic())
                 .setConnectionFactory(
                         ManagedHttpClientConnectionFactory.builder()
                                 .http1Config(HEADER_LIMITS)
