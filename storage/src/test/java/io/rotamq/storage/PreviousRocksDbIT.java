@@ -45,7 +45,7 @@ class PreviousRocksDbIT {
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                                 "--enable-native-access=ALL-UNNAMED",
                                 "-cp",
-                                "target/previous-rocksdb.jar"
+                                "target/dependency/previous-rocksdb.jar"
                                         + File.pathSeparator
                                         + "target/test-classes",
                                 Counter.class.getName(),
