@@ -393,7 +393,10 @@ public final class Session implements Recipient, LogSubject, SendQuota.Owner {
                 && (message.qos() < 2
                         || SessionTransfer.isFirstCopy(this, port, message, message.arrival()))) {
             outbox.deliverDirect(message, grant);
-        } else if (message.stored() instanceof StoredMessage stored) {
+            return;
+        }
+        StoredMessage stored = message.stored();
+        if (stored != null) {
             stored.markDuplicate();
         }
     }
