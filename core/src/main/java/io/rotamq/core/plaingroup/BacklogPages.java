@@ -36,7 +36,7 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
     private final PageBudget budget;
     private long tailCost;
 
-    /** Whether the tail has had a message whose store id does not say that it belongs there. */
+    /** Whether a message has gone behind the window although its store id does not say so. */
     private boolean hadUnordered;
 
     /** Continues with stored segments, or begins to page if there are none. */
@@ -121,6 +121,11 @@ final class BacklogPages implements PagedQueue.Host<BacklogEntry> {
         }
         addLast(entry);
         return true;
+    }
+
+    /** Messages have left the window, and one that is still on its way must not pass them. */
+    void closeWindow() {
+        hadUnordered = true;
     }
 
     void addLast(BacklogEntry entry) {

@@ -79,6 +79,7 @@ final class BacklogTakeover {
         }
         lastToFirst.values().forEach(part -> pages.writeAll(part, order.createBefore(arrival)));
         uncommitted.reversed().forEach(pages::addFirst);
+        pages.closeWindow();
     }
 
     /** A handed-over message was stored by this shard, so its page cannot be committed first. */
