@@ -1,6 +1,7 @@
 package io.rotamq.server.listener;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -39,7 +41,26 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
     private final int limit;
     private final TransportCounters counters;
     private final AtomicInteger open = new AtomicInteger();
-    private final ChannelFutureListener onClose = closed -> onClose();
+
+    /** The open connections that have not been displaced. */
+    private final AtomicInteger admitted = new AtomicInteger();
+
+    /** A connection's share of the limit, which its displacement or its close gives back. */
+    private final class Permit implements ChannelFutureListener {
+        private final AtomicBoolean held = new AtomicBoolean(true);
+
+        void release() {
+            if (held.getAndSet(false)) {
+                admitted.decrementAndGet();
+            }
+        }
+
+        @Override
+        public void operationComplete(ChannelFuture closed) {
+            release();
+            onClose();
+        }
+    }
 
     ConnectionLimiter(TransportLimits limits, TransportCounters counters, ShardLoop loop) {
         this.pendingLogins = new FairLimit(Runtime.getRuntime().maxMemory() / 4);
@@ -54,15 +75,18 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         Channel connection = (Channel) message;
-        if (open.incrementAndGet() - closing.get() > limit && !pendingLogins.evictOne()) {
+        open.incrementAndGet();
+        if (admitted.incrementAndGet() > limit && !pendingLogins.evictOne()) {
+            admitted.decrementAndGet();
             open.decrementAndGet();
             report(connection);
             connection.unsafe().closeForcibly();
             return;
         }
         counters.accepted.increment();
-        connection.closeFuture().addListener(onClose);
-        FairLimit.Claim claim = pendingLogins.claim(() -> displace(connection));
+        Permit permit = new Permit();
+        connection.closeFuture().addListener(permit);
+        FairLimit.Claim claim = pendingLogins.claim(() -> displace(connection, permit));
         connection
                 .pipeline()
                 .addFirst(
@@ -76,7 +100,8 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void displace(Channel connection) {
+    private void displace(Channel connection, Permit permit) {
+        permit.release();
         closing.incrementAndGet();
         report(connection);
         // Below TLS and WebSocket, which would wait for the peer.
