@@ -137,7 +137,7 @@ final class Dispatcher {
 
     /** Gives up a delivery that is not running, because the broker wants it back. */
     void withdraw(ReceivedJob waiting) {
-        status.returned.incrementAndGet();
+        status.countWithdrawn(waiting);
         held.remove(waiting);
     }
 
@@ -359,6 +359,7 @@ final class Dispatcher {
         } else if (status.draining && isSignalled(run, outcome)) {
             // It waits again: the broker takes it back, and otherwise the drain finishes it.
             status.log("interrupted " + delivery + "; the attempt does not count");
+            delivery.interrupted = true;
             retryLater(delivery, Duration.ZERO);
         } else {
             judged(

@@ -85,6 +85,9 @@ final class ReceivedJob {
     /** Set when it has gone back to the broker behind a failed job of its partition. */
     boolean withdrawn;
 
+    /** Set when the signal that stops the runner has ended its command too. */
+    boolean interrupted;
+
     /** Null unless it is running. */
     @Nullable Run run;
 

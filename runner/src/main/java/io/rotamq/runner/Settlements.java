@@ -162,7 +162,7 @@ final class Settlements {
     void returnWaiting(Terms terms) {
         if (terms.explicit() && terms.order() != Terms.Order.DELIVERIES) {
             for (ReceivedJob delivery : dispatcher.withdrawWaiting()) {
-                status.returned.incrementAndGet();
+                status.countWithdrawn(delivery);
                 settle(delivery, Result.RETURN);
             }
         }

@@ -53,6 +53,11 @@ final class WorkStatus {
         return subscribed ? null : "not connected";
     }
 
+    /** A waiting job goes back. An interrupted one had begun, and ends without a result. */
+    void countWithdrawn(ReceivedJob job) {
+        (job.interrupted ? abandoned : returned).incrementAndGet();
+    }
+
     String totals() {
         return "%s done, %s retried, %s dead, %s abandoned"
                 .formatted(done, retried, dead, abandoned);
