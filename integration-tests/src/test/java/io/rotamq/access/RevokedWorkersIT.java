@@ -102,6 +102,8 @@ class RevokedWorkersIT {
 
             work.awaitLog("working on $share/long/long/# again");
             eventually(() -> assertThat(own.resolve("second")).exists());
+            eventually(() ->
+                    assertThat(broker.json("groups show long").at("/lag").asInt(-1)).isZero());
             assertThat(work.requestStop().exitStatus()).isZero();
             assertThat(Files.readAllLines(own.resolve("first"))).as("its runs").hasSize(1);
         }

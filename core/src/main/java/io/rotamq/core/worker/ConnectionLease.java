@@ -66,6 +66,9 @@ public final class ConnectionLease {
 
         JobRules rules();
 
+        /** Takes over the lease of an earlier membership; false if that was of another group. */
+        boolean succeeds(Listener earlier);
+
         void heard(Heartbeat heartbeat);
 
         /** The results of jobs from earlier connections, in their order. */
@@ -107,9 +110,13 @@ public final class ConnectionLease {
         if (listener != null && !listener.hasLeft() && !listener.group().equals(next.group())) {
             return false;
         }
-        ended(End.SPARED);
+        // The jobs that it got before it subscribed again may still be running.
+        boolean continued = listener != null && next.succeeds(listener);
+        if (!continued) {
+            ended(End.SPARED);
+        }
         listener = next;
-        if (latest != null) {
+        if (latest != null && !continued) {
             latest =
                     new Heartbeat(
                             latest.number(),

@@ -109,6 +109,21 @@ abstract class LeaseContract<W extends StreamWorld> {
         assertFinishesBothOnce(worker);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aJobGoesOnWhenItsConnectionSubscribesAgain(GroupType type) {
+        declare(type);
+        LeaseClient worker = busyWorker();
+        for (int i = 0; i < 2; i++) {
+            worker.connection.unsubscribe();
+            pass(2_000);
+            worker.connection.subscribe(StreamWorld.GROUP, 1);
+            pass(20_000);
+        }
+        assertThat(worker.answer).doesNotContain("revoked");
+        assertFinishesBothOnce(worker);
+    }
+
     @Test
     void theKeyOfAWorkerThatIsAwayWaitsUntilItsLeaseEnds() {
         declare(GroupType.KEY_SHARED);

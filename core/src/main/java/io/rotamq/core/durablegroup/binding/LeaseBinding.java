@@ -43,6 +43,21 @@ final class LeaseBinding implements ConnectionLease.Listener, WorkerLease.Host {
     }
 
     @Override
+    public boolean succeeds(ConnectionLease.Listener earlier) {
+        if (!(earlier instanceof LeaseBinding previous) || !previous.group.equals(group)) {
+            return false;
+        }
+        worker.onStreamShard(() -> {
+            lease = previous.lease;
+            if (lease != null) {
+                lease.moveTo(this);
+                group.workersChanged();
+            }
+        });
+        return true;
+    }
+
+    @Override
     public void heard(Heartbeat heartbeat) {
         worker.onStreamShard(() -> {
             if (lease != null) {

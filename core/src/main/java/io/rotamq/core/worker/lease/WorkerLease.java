@@ -31,7 +31,6 @@ public final class WorkerLease {
     private static final long NEVER = Long.MIN_VALUE;
 
     private final LeaseId id;
-    private final Host host;
     private final LocalLeases leases;
     private final EventLoop loop;
     private final LeasedJobs jobs = new LeasedJobs();
@@ -43,6 +42,7 @@ public final class WorkerLease {
     /** The deliveries that wait until their partition has confirmed the lease, in their order. */
     private final Map<Integer, List<Runnable>> withheld = new HashMap<>();
 
+    private Host host;
     private Heartbeat latest;
     private State state = State.CONNECTED;
     private @Nullable Mark answered;
@@ -131,6 +131,11 @@ public final class WorkerLease {
         report();
         heard(latest);
         poll();
+    }
+
+    /** The connection has subscribed again. */
+    public void moveTo(Host next) {
+        host = next;
     }
 
     public LeaseId id() {
