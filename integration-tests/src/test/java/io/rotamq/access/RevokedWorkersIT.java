@@ -103,7 +103,8 @@ class RevokedWorkersIT {
             work.awaitLog("working on $share/long/long/# again");
             eventually(() -> assertThat(own.resolve("second")).exists());
             eventually(() ->
-                    assertThat(broker.json("groups show long").at("/lag").asInt(-1)).isZero());
+                    assertThat(broker.json("groups show long").at("/cursors/0/lag").asInt(-1))
+                            .isZero());
             assertThat(work.requestStop().exitStatus()).isZero();
             assertThat(Files.readAllLines(own.resolve("first"))).as("its runs").hasSize(1);
         }
