@@ -67,7 +67,7 @@ public final class ConnectionLease {
         JobRules rules();
 
         /** Takes over the lease of an earlier membership; false if that was of another group. */
-        boolean succeeds(Listener earlier);
+        boolean takeOverFrom(Listener earlier);
 
         void heard(Heartbeat heartbeat);
 
@@ -111,7 +111,7 @@ public final class ConnectionLease {
             return false;
         }
         // The jobs that it got before it subscribed again may still be running.
-        boolean continued = listener != null && next.succeeds(listener);
+        boolean continued = listener != null && next.takeOverFrom(listener);
         if (!continued) {
             ended(End.SPARED);
         }

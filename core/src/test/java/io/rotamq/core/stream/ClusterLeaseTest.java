@@ -58,6 +58,17 @@ class ClusterLeaseTest extends LeaseContract<StreamCluster> {
     }
 
     @Test
+    void aJobGoesOnWhenItsLeaderDiesAfterItsConnectionHasSubscribedAgain() {
+        declare(GroupType.KEY_SHARED);
+        LeaseClient worker = busyAtThirdNode();
+        subscribeAgain(worker);
+        world.kill("n1");
+        world.electEverywhere("n2");
+        pass(20_000);
+        assertFinishesBothOnce(worker);
+    }
+
+    @Test
     void theWorkersNodeRepeatsTheResultsThatItsLeaderHadNotSaved() {
         declare(GroupType.KEY_SHARED);
         LeaseClient worker = busyAtThirdNode();

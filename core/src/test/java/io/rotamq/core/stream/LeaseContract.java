@@ -114,14 +114,34 @@ abstract class LeaseContract<W extends StreamWorld> {
     void aJobGoesOnWhenItsConnectionSubscribesAgain(GroupType type) {
         declare(type);
         LeaseClient worker = busyWorker();
-        for (int i = 0; i < 2; i++) {
-            worker.connection.unsubscribe();
-            pass(2_000);
-            worker.connection.subscribe(StreamWorld.GROUP, 1);
-            pass(20_000);
-        }
+        subscribeAgain(worker);
+        subscribeAgain(worker);
         assertThat(worker.answer).doesNotContain("revoked");
+        worker.cut();
+        pass(5_000);
+        worker.connect();
+        pass(20_000);
         assertFinishesBothOnce(worker);
+    }
+
+    @Test
+    void aJobKeepsItsSlotWhenItsConnectionSubscribesAgain() {
+        declare(GroupType.KEY_SHARED);
+        LeaseClient worker = busyWorker();
+        subscribeAgain(worker);
+        world.publish(1, "other");
+        pass(2_000);
+        assertThat(worker.payloads()).containsExactly("k:0");
+        worker.end("k:0", "done");
+        pass(1_000);
+        assertThat(worker.runningPayloads()).hasSize(1);
+    }
+
+    void subscribeAgain(LeaseClient worker) {
+        worker.connection.unsubscribe();
+        pass(2_000);
+        worker.connection.subscribe(StreamWorld.GROUP, 1);
+        pass(20_000);
     }
 
     @Test

@@ -75,14 +75,13 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         Channel connection = (Channel) message;
-        open.incrementAndGet();
         if (admitted.incrementAndGet() > limit && !pendingLogins.evictOne()) {
             admitted.decrementAndGet();
-            open.decrementAndGet();
             report(connection);
             connection.unsafe().closeForcibly();
             return;
         }
+        open.incrementAndGet();
         counters.accepted.increment();
         Permit permit = new Permit();
         connection.closeFuture().addListener(permit);

@@ -220,7 +220,7 @@ public final class BoundWorker implements WorkerConnection, JobHost, WorkerLoad 
     public int unsettled() {
         WorkerLease lease = workerLease();
         return (int) (claimed.getOpaque() - tracker.released())
-                + (lease == null ? 0 : lease.claimed());
+                + (lease == null ? 0 : lease.earlierJobs());
     }
 
     @Override

@@ -43,7 +43,7 @@ final class LeaseBinding implements ConnectionLease.Listener, WorkerLease.Host {
     }
 
     @Override
-    public boolean succeeds(ConnectionLease.Listener earlier) {
+    public boolean takeOverFrom(ConnectionLease.Listener earlier) {
         if (!(earlier instanceof LeaseBinding previous) || !previous.group.equals(group)) {
             return false;
         }

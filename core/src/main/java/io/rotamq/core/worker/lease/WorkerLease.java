@@ -42,6 +42,9 @@ public final class WorkerLease {
     /** The deliveries that wait until their partition has confirmed the lease, in their order. */
     private final Map<Integer, List<Runnable>> withheld = new HashMap<>();
 
+    /** The running jobs that were sent before the connection subscribed again. */
+    private final Set<Job> inherited = new HashSet<>();
+
     private Host host;
     private Heartbeat latest;
     private State state = State.CONNECTED;
@@ -89,7 +92,7 @@ public final class WorkerLease {
         /** {@link #takesJobs} has changed. */
         void membershipChanged();
 
-        /** A job of an earlier connection has ended. */
+        /** A job of an earlier connection or subscription has ended. */
         void slotFreed();
     }
 
@@ -136,6 +139,7 @@ public final class WorkerLease {
     /** The connection has subscribed again. */
     public void moveTo(Host next) {
         host = next;
+        jobs.running().stream().filter(job -> job.delivery != null).forEach(inherited::add);
     }
 
     public LeaseId id() {
@@ -146,9 +150,9 @@ public final class WorkerLease {
         return state == State.CONNECTED && !latest.leaving() && !stuck;
     }
 
-    /** The slots that jobs of earlier connections take. */
-    public int claimed() {
-        return claimed;
+    /** The slots that jobs of earlier connections and subscriptions take. */
+    public int earlierJobs() {
+        return claimed + inherited.size();
     }
 
     /**
@@ -229,6 +233,9 @@ public final class WorkerLease {
         }
         if (job.reported) {
             requestReport();
+        }
+        if (!inherited.isEmpty() && inherited.remove(job)) {
+            host.slotFreed();
         }
     }
 
