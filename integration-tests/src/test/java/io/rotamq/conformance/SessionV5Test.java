@@ -276,6 +276,7 @@ class SessionV5Test {
         absent(lasting(id, 60));
         publisher.publish(topic, "lost", 0);
         publisher.publish(topic, "kept", 1);
+        broker.awaitShards(); // The PUBACK does not wait for the session's shard.
         RawClient client = broker.client(lasting(id, 60));
         assertThat(client.deliveriesUntilCanary(publisher))
                 .extracting(Received::text)
