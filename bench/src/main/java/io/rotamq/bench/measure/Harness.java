@@ -36,6 +36,8 @@ public final class Harness implements AutoCloseable {
     /** Several runs, so that the code for connects and disconnects is compiled as well. */
     private static final int WARMUP_RUNS = 3;
 
+    private static final String BASELINE = "Baseline";
+
     public static final RunListener SILENT = new RunListener() {};
 
     private final MeasureOptions options;
@@ -115,11 +117,18 @@ public final class Harness implements AutoCloseable {
                 : List.of(
                         build(),
                         new Build(
-                                "Baseline",
+                                BASELINE,
                                 workspace,
                                 BrokerLauncher.in(options.baseline),
                                 "",
                                 List.of()));
+    }
+
+    /** The checkout or distribution of one of the {@link #builds()}. */
+    public Path folderOf(Build build) {
+        return options.baseline != null && build.name().equals(BASELINE)
+                ? options.baseline.toAbsolutePath()
+                : root;
     }
 
     /** Starts a standalone broker of each of the {@link #builds()}. The list can be added to. */

@@ -12,6 +12,7 @@ import io.rotamq.bench.table.cluster.SubackTable;
 import io.rotamq.bench.table.cluster.SubscriptionsTable;
 import io.rotamq.bench.table.database.DatabaseTable;
 import io.rotamq.bench.table.jobs.FailingJobTables;
+import io.rotamq.bench.table.jobs.FailingPoolTable;
 import io.rotamq.bench.table.jobs.JobQueuesTable;
 import io.rotamq.bench.table.jobs.NewestOnlyTable;
 import io.rotamq.bench.table.reconnect.ReconnectTable;
@@ -106,6 +107,7 @@ final class Tables implements Iterable<String> {
         add("outage", FailingJobTables::outage, USUAL);
         add("newest-only", new NewestOnlyTable(), USUAL);
         add("worker-churn", FailingJobTables::churn, USUAL);
+        add("failing-pool", new FailingPoolTable(), new Plan(20, 1, 40, USUAL.rows()));
         add("healthy-pool", FailingJobTables::healthy, new Plan(30, 7, 4, USUAL.rows()));
         add("gate", GateTables::cpu, Plan.of(12, 6));
         add("gate-keys", GateTables::keys, USUAL);

@@ -1,5 +1,6 @@
 package io.rotamq.bench.table.jobs;
 
+import io.rotamq.bench.measure.Build;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.measure.Sample;
 import io.rotamq.bench.measure.Table;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
+import java.util.stream.Stream;
 
 /**
  * The packages for Node.js and Python beside BullMQ and Celery on Redis, with instant jobs.
@@ -45,13 +47,7 @@ public final class JobQueuesTable implements Table {
 
     @Override
     public void measure(Harness harness) throws IOException {
-        Path root = harness.root();
-        harness.progress("installing BullMQ, Celery and Redis, unless they are there");
-        run(harness, root.resolve("scripts/install/requirements"), "job-queues");
-        Path bin =
-                Path.of(run(harness, root.resolve("scripts/install/python-environment"), "queues"))
-                        .resolve("bin");
-        List<Row> rows = rows(harness, bin);
+        List<Row> rows = rows(harness);
         harness.header(
                 "Worker",
                 "Server",
@@ -65,7 +61,12 @@ public final class JobQueuesTable implements Table {
                 Figures many = drain(harness, row, row.client().many(), SLOTS);
                 Figures one = drain(harness, row, row.client().few(), 1);
                 row.runs().add(new Run(one, many, pace(harness, row)));
-                harness.progress(row.client().name() + ": " + row.runs().getLast());
+                harness.progress(
+                        "%s, %s: %s"
+                                .formatted(
+                                        row.client().name(),
+                                        row.server().name(),
+                                        row.runs().getLast()));
             }
         }
         for (Row row : rows) {
@@ -80,47 +81,56 @@ public final class JobQueuesTable implements Table {
         }
     }
 
-    private static List<Row> rows(Harness harness, Path bin) throws IOException {
-        Path programs = harness.root().resolve("bench/clients");
-        List<String> node =
-                Commands.of(
-                        Commands.of("env", "NODE_PATH=" + programs.resolve("node_modules")),
-                        Commands.of("node", programs.resolve("job-queue.js")));
-        List<String> python =
-                Commands.of(
-                        Commands.of(
-                                "env",
-                                "PYTHONPATH=" + harness.root().resolve("clients/python/src")),
-                        Commands.of(bin.resolve("python"), "-B", programs.resolve("job_queue.py")));
-        Client forNode =
-                new Client("Node.js package", Commands.of(node, "rotamq"), 20_000, 200_000);
-        Client forPython =
-                new Client("Python package", Commands.of(python, "rotamq"), 10_000, 40_000);
-        Client bullmq = new Client("BullMQ", Commands.of(node, "bullmq"), 6_000, 50_000);
-        Client celery = new Client("Celery", Commands.of(python, "celery"), 1_500, 1_500);
-        Server rotamq = rotamq(harness, forNode);
-        List<Row> rows = new ArrayList<>();
-        for (List<Client> pair : List.of(List.of(forNode, bullmq), List.of(forPython, celery))) {
-            if (harness.wants(pair.getFirst().name())) {
-                rows.add(new Row(pair.getFirst(), rotamq, new ArrayList<>()));
-            }
-            Client peer = pair.getLast();
-            if (harness.wantsRivals() && harness.wants(peer.name())) {
-                String name = peer.name() + " " + run(harness, peer.command(), "version");
-                Client named = new Client(name, peer.command(), peer.few(), peer.many());
-                rows.add(new Row(named, redis(harness, bin, true), new ArrayList<>()));
-                rows.add(new Row(named, redis(harness, bin, false), new ArrayList<>()));
-            }
+    /** Each package is followed by its peer. */
+    private static List<Row> rows(Harness harness) throws IOException {
+        List<Row> node = new ArrayList<>();
+        List<Row> python = new ArrayList<>();
+        for (Build build : harness.builds()) {
+            ClientPrograms programs = ClientPrograms.of(harness, build);
+            Client forNode = forNode(programs, "Node.js package", "rotamq", 20_000, 200_000);
+            Client forPython = forPython(programs, "Python package", "rotamq", 10_000, 40_000);
+            Server server = rotamq(harness, build, forNode);
+            node.add(new Row(forNode, server, new ArrayList<>()));
+            python.add(new Row(forPython, server, new ArrayList<>()));
         }
-        return rows;
+        if (harness.wantsRivals()) {
+            ClientPrograms programs = ClientPrograms.of(harness, harness.build());
+            Path bin = programs.bin();
+            node.addAll(peer(harness, bin, forNode(programs, "BullMQ", "bullmq", 6_000, 50_000)));
+            python.addAll(
+                    peer(harness, bin, forPython(programs, "Celery", "celery", 1_500, 1_500)));
+        }
+        return Stream.concat(node.stream(), python.stream())
+                .filter(row -> harness.wants(row.client().name()))
+                .toList();
+    }
+
+    private static Client forNode(
+            ClientPrograms programs, String name, String system, int few, int many) {
+        return new Client(name, Commands.of(programs.node("job-queue.js"), system), few, many);
+    }
+
+    private static Client forPython(
+            ClientPrograms programs, String name, String system, int few, int many) {
+        return new Client(name, Commands.of(programs.python("job_queue.py"), system), few, many);
+    }
+
+    private static List<Row> peer(Harness harness, Path bin, Client peer) throws IOException {
+        if (!harness.wants(peer.name())) {
+            return List.of();
+        }
+        String name = peer.name() + " " + ClientPrograms.run(harness, peer.command(), "version");
+        Client named = new Client(name, peer.command(), peer.few(), peer.many());
+        return List.of(
+                new Row(named, redis(harness, bin, true), new ArrayList<>()),
+                new Row(named, redis(harness, bin, false), new ArrayList<>()));
     }
 
     /** Starts a node, and warms its JVM up. */
-    private static Server rotamq(Harness harness, Client client) throws IOException {
-        Node node = harness.rotamq();
-        run(
-                harness,
-                harness.build().launcher().command(Commands.words(GROUP), "--admin", node.admin()));
+    private static Server rotamq(Harness harness, Build build, Client client) throws IOException {
+        Node node = build.node();
+        ClientPrograms.run(
+                harness, build.launcher().command(Commands.words(GROUP), "--admin", node.admin()));
         Server server = new Server(node.name(), node.address().port());
         Row warmUp = new Row(client, server, List.of());
         drain(harness, warmUp, client.many(), SLOTS);
@@ -177,9 +187,5 @@ public final class JobQueuesTable implements Table {
                 Double.parseDouble(line.group(2)),
                 Double.parseDouble(line.group(3)),
                 Double.parseDouble(line.group(4)));
-    }
-
-    private static String run(Harness harness, Object... command) throws IOException {
-        return harness.spawn("commands", Commands.of(command)).awaitExit().strip();
     }
 }
