@@ -196,6 +196,18 @@ class JobOutcomesIT {
     }
 
     @Test
+    void publishStopsWaitingWhenItsGroupIsDeleted() {
+        JobClient jobs = group("deleted", "--keep 1h");
+        CompletableFuture<Cli> waiting = jobs.start("publish GROUP/a one --wait");
+        api.awaitValue("/group/jobs?share=deleted", "/counts/backlog", 1);
+
+        jobs.output("groups delete GROUP --discard");
+
+        assertThat(waiting.join().status()).isEqualTo(1);
+        assertThat(waiting.join().err()).contains("deleted/# has been deleted");
+    }
+
+    @Test
     void aRedrivenJobHasTheOutcomeOfItsLatestRun() {
         for (String keep : List.of("--keep 1h", "")) {
             JobClient jobs = group("again" + keep.length(), keep);

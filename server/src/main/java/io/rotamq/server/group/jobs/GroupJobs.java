@@ -53,9 +53,9 @@ record GroupJobs(Streams streams, StreamDefinition stream, GroupDefinition defin
                         .orElseThrow(() ->
                                 StreamException.conflict(
                                         group
-                                                + " is a plain group, whose jobs have no"
-                                                + " ids and cannot be listed; see rotamq"
-                                                + " groups show, or make it durable with"
+                                                + " has been deleted, or is a plain group, whose"
+                                                + " jobs have no ids and cannot be listed; see"
+                                                + " rotamq groups show, or make it durable with"
                                                 + " rotamq groups make-durable"));
         return new GroupJobs(streams, stream, stream.group(group).orElseThrow());
     }
