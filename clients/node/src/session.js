@@ -116,7 +116,17 @@ class Session {
     if (answer.code === 0) throw new Refused("the broker grants only QoS 0, at which a failure loses jobs");
     this.#settlements.messages.group = this.#filter.split("/")[1];
     this.#settlements.describeGroup((name) => answer.properties[name]);
+    this.#checkWindow(Number(answer.properties["group-max-inflight"]));
     if (this.#settings.result && (answer.properties["group-keep-ms"] ?? "0") === "0") await this.#keepsNoResults();
+  }
+
+  /** @param {number} allowed */
+  #checkWindow(allowed) {
+    const { concurrency, window, group, log } = this.#settings;
+    if (this.#settlements.lease.sent === 0 && allowed < concurrency) {
+      const problem = `the group gives a worker ${allowed} jobs at a time, so fewer than ${concurrency} run at once`;
+      log.warn(printable(`${problem}; for more, run: rotamq groups set ${quoted(group)} --max-inflight ${window}`));
+    }
   }
 
   /** Later than at the start, someone has chosen that, and the jobs go on. */

@@ -84,8 +84,17 @@ class Session:
             raise Refused("the broker grants only QoS 0, at which a failure loses jobs")
         self._settlements.group = self._filter.split("/")[1]
         self._settlements.describe_group(answer.properties)
+        if allowed := answer.properties.get("group-max-inflight"):
+            self._check_window(int(allowed))
         if self._settings.result and answer.properties.get("group-keep-ms", "0") == "0":
             self._keeps_no_results()
+
+    def _check_window(self, allowed: int) -> None:
+        settings = self._settings
+        if self._settlements.lease.sent == 0 and allowed < settings.concurrency:
+            problem = f"{allowed} jobs at a time, so fewer than {settings.concurrency} run at once"
+            cure = f"rotamq groups set {shlex.quote(settings.group)} --max-inflight {settings.window}"
+            log.warning("the group gives a worker %s; for more, run: %s", problem, printable(cure))
 
     def _keeps_no_results(self) -> None:
         """Later than at the start, someone has chosen that, and the jobs go on."""

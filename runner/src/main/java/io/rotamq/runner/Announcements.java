@@ -79,16 +79,20 @@ final class Announcements {
 
     private void checkWindow(String filter, Terms terms) {
         int window = terms.maxInflight();
-        if (!windowAnnounced && window > 0 && window < settings.jobs().batch()) {
+        WorkSettings.Jobs jobs = settings.jobs();
+        boolean cutsBatches = window < jobs.batch();
+        if (!windowAnnounced && window > 0 && (cutsBatches || window < jobs.concurrency())) {
             windowAnnounced = true;
             status.log(
-                    ("the group gives a worker %d jobs at a time, so batches stay below %d; for"
-                                    + " more, run: rotamq groups set %s --max-inflight %d")
+                    ("the group gives a worker %d jobs at a time, so %s; for more, run: rotamq"
+                                    + " groups set %s --max-inflight %d")
                             .formatted(
                                     window,
-                                    settings.jobs().batch(),
+                                    cutsBatches
+                                            ? "batches stay below " + jobs.batch()
+                                            : "fewer than " + jobs.concurrency() + " run at once",
                                     word(filter),
-                                    settings.jobs().window()));
+                                    jobs.window()));
         }
     }
 

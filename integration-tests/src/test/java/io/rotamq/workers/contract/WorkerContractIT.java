@@ -164,6 +164,16 @@ class WorkerContractIT {
 
     @ParameterizedTest
     @EnumSource(names = {"RUNNER", "PYTHON", "NODE"})
+    void saysThatTheGroupLeavesSomeOfItsSlotsEmpty(WorkerKind kind) throws IOException {
+        create();
+
+        ContractWorker worker = group.start(kind, "concurrency=300", "until-empty=true");
+
+        worker.assertExits(0, "100 jobs at a time, so fewer than 300 run", "--max-inflight 600");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RUNNER", "PYTHON", "NODE"})
     void noJobOvertakesAFailedOneOfItsPartition(WorkerKind kind) throws IOException {
         create("--type=failover", QUICK_RETRY);
         group.publish("a", "fail-1", "done-2", "fail-3", "done-4", "done-5", "done-6");
