@@ -6,7 +6,7 @@
 
   <groupId>io.rotamq</groupId>
   <artifactId>rotamq</artifactId>
-  <version>1.2.0</version>
+  <version>2.0.0</version>
   <packaging>pom</packaging>
   <name>RotaMQ</name>
   <description>An MQTT 3.1.1 and 5.0 broker that shares one stream of messages over many workers</description>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.rotamq</groupId>
     <artifactId>rotamq</artifactId>
-    <version>1.2.0</version>
+    <version>2.0.0</version>
   </parent>
 
   <artifactId>rotamq-bridge</artifactId>

@@ -8,7 +8,7 @@
   <parent>
     <groupId>io.rotamq</groupId>
     <artifactId>rotamq</artifactId>
-    <version>1.2.0</version>
+    <version>2.0.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>rotamq-linters</artifactId>

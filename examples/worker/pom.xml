@@ -11,7 +11,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <rotamq.version>1.2.0</rotamq.version>
+    <rotamq.version>2.0.0</rotamq.version>
   </properties>
 
   <dependencies>
