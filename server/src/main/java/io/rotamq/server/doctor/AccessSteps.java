@@ -19,7 +19,9 @@ final class AccessSteps {
                                     """
                                     Before the upgrade, give each group's workers a rule that names
                                     it: `rotamq acl add '$share/NAME/FILTER' --user USER`. A rule on
-                                    `#` also does. Other workers are refused, and their jobs wait
+                                    `#` also does. Other workers are refused, and their jobs wait.
+                                    Keep the new rule even if 1.2.0 calls it overridden by one that
+                                    allows the topics
                                     """)
                             .shownBy(AccessSteps::refusedWorkers)
                             .orPossiblyIf(node -> node.acl().denies() && node.hasDurableGroups()),
