@@ -19,6 +19,8 @@ const { MAX_RESULT_BYTES, resultOf } = require("./values.js");
 
 /** After so many results, a heartbeat goes early, so that a fast worker need not keep many. */
 const RESULTS_PER_HEARTBEAT = 1024;
+/** A large result counts once more for every so many bytes. */
+const BYTES_PER_RESULT = 4096;
 const LINE_FEED = Buffer.from("\n");
 
 /**
@@ -284,7 +286,8 @@ class Settlements {
     if (delivery.started) this.#totals[verdict]++;
     const payload = typeof detail === "string" ? verdict + detail : Buffer.concat([Buffer.from(verdict), detail]);
     this.results.report(this.#connection, delivery.name, payload, userProperties && { userProperties });
-    if (++this.#resultsSinceHeartbeat >= RESULTS_PER_HEARTBEAT) this.heartbeat();
+    this.#resultsSinceHeartbeat += 1 + payload.length / BYTES_PER_RESULT;
+    if (this.#resultsSinceHeartbeat >= RESULTS_PER_HEARTBEAT) this.heartbeat();
   }
 }
 

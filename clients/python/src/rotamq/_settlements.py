@@ -21,6 +21,8 @@ from ._values import MAX_RESULT_BYTES, result_of
 
 _RESULTS_PER_HEARTBEAT = 1024
 """After so many, a heartbeat goes early, so that a fast worker need not keep many."""
+_BYTES_PER_RESULT = 4096
+"""A large result counts once more for every so many bytes."""
 
 
 class Settlements:
@@ -249,7 +251,7 @@ class Settlements:
         self._totals[verdict.partition(" ")[0]] += delivery.started
         payload = verdict.encode() + b"\n" + result if result else verdict.encode()
         self.results.report(self._connection, delivery.name, payload, pairs)
-        self._results_since_heartbeat += 1
+        self._results_since_heartbeat += 1 + len(payload) // _BYTES_PER_RESULT
         if self._results_since_heartbeat >= _RESULTS_PER_HEARTBEAT + len(self.unsettled):
             self.heartbeat()
 

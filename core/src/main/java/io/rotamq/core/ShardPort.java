@@ -193,6 +193,11 @@ final class ShardPort implements LocalShard, GroupPort {
     }
 
     @Override
+    public MemoryBudget claimMemory() {
+        return shared.claimMemory();
+    }
+
+    @Override
     public void deliver(
             Worker worker,
             Grant grant,

@@ -9,6 +9,7 @@ import io.rotamq.core.publish.retained.RetainedVersions;
 import io.rotamq.core.publish.route.Routes;
 import io.rotamq.core.session.lifecycle.SessionDirectory;
 import io.rotamq.core.store.IdGenerator;
+import io.rotamq.core.worker.PendingClaim;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param memory the budget for messages
  * @param sessionMemory the budget for sessions, excluding their messages
+ * @param claimMemory the budget for what workers send before a group takes their claims
  * @param pages the budget for queued messages on disk
  * @param directory which shard owns which session
  * @param ids allocates the ids of stored records
@@ -29,6 +31,7 @@ record SharedState(
         RetainedStore retained,
         MemoryBudget memory,
         MemoryBudget sessionMemory,
+        MemoryBudget claimMemory,
         PageBudget pages,
         SessionDirectory directory,
         IdGenerator ids,
@@ -49,6 +52,7 @@ record SharedState(
                 new RetainedStore(settings.limits(), seed, versions),
                 memory,
                 new MemoryBudget(settings.sessions().memory()),
+                PendingClaim.budget(memory.limit()),
                 new PageBudget(settings.paging(), memory),
                 new SessionDirectory(seed),
                 new IdGenerator(),

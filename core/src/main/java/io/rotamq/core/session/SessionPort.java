@@ -90,6 +90,9 @@ public interface SessionPort {
 
     MemoryBudget memory();
 
+    /** For what workers send before a group takes their claims. */
+    MemoryBudget claimMemory();
+
     /** Returns messages that a worker did not complete to their group. */
     void returnToGroup(Group group, List<BacklogEntry> messages);
 

@@ -117,7 +117,8 @@ public final class SourceDeliveries {
                             Rendezvous.weight(
                                     Rendezvous.hash(session.clientId()),
                                     clock.wallMillis() << Short.SIZE ^ epoch),
-                            hasLease());
+                            hasLease(),
+                            port.claimMemory());
         }
         return outbox.jobs;
     }

@@ -2,6 +2,7 @@ package io.rotamq.core.worker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rotamq.core.memory.budget.MemoryBudget;
 import io.rotamq.core.port.Clock;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
@@ -65,9 +66,10 @@ public final class ConnectionJobs {
 
     /**
      * @param token differs between connections, also across nodes and restarts
+     * @param claimMemory the node's budget for each {@link PendingClaim}
      */
-    public ConnectionJobs(long token, boolean leased) {
-        lease = leased ? new ConnectionLease() : null;
+    public ConnectionJobs(long token, boolean leased, MemoryBudget claimMemory) {
+        lease = leased ? new ConnectionLease(claimMemory) : null;
         prefix = PREFIX + Long.toUnsignedString(token, Character.MAX_RADIX) + "/";
     }
 

@@ -1,12 +1,12 @@
 package io.rotamq.core.worker;
 
+import io.rotamq.core.memory.budget.MemoryBudget;
 import io.rotamq.core.plaingroup.strategy.Rendezvous;
 import io.rotamq.core.worker.ConnectionJobs.Refusal;
 import io.rotamq.mqtt.Connect;
 import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.ReasonCode;
 import io.rotamq.mqtt.UserProperty;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -29,8 +29,11 @@ public final class ConnectionLease {
     private static final int MIN_TOKEN = 16;
     private static final int MAX_TOKEN = 64;
 
-    /** Far more than a worker finishes between two heartbeats. */
-    private static final int MAX_REPEATED_RESULTS = 1 << 18;
+    private static final Refusal NO_ROOM =
+            new Refusal(
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "the broker has no memory left for this connection's claim, so its jobs may run"
+                            + " again");
 
     private static final Refusal MALFORMED =
             new Refusal(
@@ -38,14 +41,16 @@ public final class ConnectionLease {
                     "a heartbeat needs the line heartbeat N, with a rising N, and names jobs by"
                             + " their settle topics");
 
-    /** The results from before the claim, until a group has taken them. */
-    private Map<JobName, JobResult> repeated = new LinkedHashMap<>();
+    private final PendingClaim pending;
 
     /** The jobs of the claim that have no result yet. */
     private final Set<JobName> claimed = new LinkedHashSet<>();
 
     private @Nullable Heartbeat latest;
     private @Nullable Listener listener;
+
+    /** No later heartbeat can replace the claim, since it need not name the running jobs. */
+    private boolean claimRefused;
 
     /** How a connection has ended. */
     public enum End {
@@ -76,6 +81,10 @@ public final class ConnectionLease {
 
         /** Follows the results of the jobs that were sent on this connection. */
         void ended(End end);
+    }
+
+    ConnectionLease(MemoryBudget claimMemory) {
+        pending = new PendingClaim(claimMemory);
     }
 
     /** Why the token is invalid; null if it is valid or absent. */
@@ -112,8 +121,8 @@ public final class ConnectionLease {
         }
         // The jobs that it got before it subscribed again may still be running.
         boolean continued = listener != null && next.takeOverFrom(listener);
-        if (!continued) {
-            ended(End.SPARED);
+        if (listener != null && !continued) {
+            listener.ended(End.SPARED);
         }
         listener = next;
         if (latest != null && !continued) {
@@ -135,9 +144,13 @@ public final class ConnectionLease {
         if (heartbeat == null || (latest != null && heartbeat.number() <= latest.number())) {
             return MALFORMED;
         }
+        if (claimRefused || (listener == null && !pending.reserve(heartbeat))) {
+            claimRefused = latest == null;
+            return NO_ROOM;
+        }
         if (latest == null) {
             claimed.addAll(heartbeat.begun());
-            claimed.removeAll(repeated.keySet());
+            claimed.removeAll(pending.ended());
         }
         latest = heartbeat;
         passOn();
@@ -148,9 +161,9 @@ public final class ConnectionLease {
         if (listener == null || latest == null) {
             return;
         }
+        Map<JobName, JobResult> repeated = pending.take();
         if (!repeated.isEmpty()) {
             listener.settled(repeated);
-            repeated = new LinkedHashMap<>();
         }
         listener.heard(latest);
     }
@@ -158,9 +171,7 @@ public final class ConnectionLease {
     /** Takes the result of a job that was not sent on this connection; null if it took effect. */
     @Nullable Refusal settle(Publish publish) {
         JobName name = JobName.parse(publish.topic().toString());
-        boolean expected =
-                latest == null ? repeated.size() < MAX_REPEATED_RESULTS : claimed.contains(name);
-        if (name == null || !expected) {
+        if (name == null || (latest != null && !claimed.contains(name))) {
             return ConnectionJobs.NO_SUCH_JOB;
         }
         return switch (Settlement.ofLeased(publish)) {
@@ -170,10 +181,9 @@ public final class ConnectionLease {
             case Settlement.End(_, JobResult result) -> {
                 claimed.remove(name);
                 if (listener == null || latest == null) {
-                    repeated.put(name, result);
-                } else {
-                    listener.settled(Map.of(name, result));
+                    yield pending.add(name, result) ? null : NO_ROOM;
                 }
+                listener.settled(Map.of(name, result));
                 yield null;
             }
         };
@@ -193,6 +203,7 @@ public final class ConnectionLease {
     }
 
     void ended(End end) {
+        var _ = pending.take();
         if (listener != null) {
             listener.ended(end);
         }

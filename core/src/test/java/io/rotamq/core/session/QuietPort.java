@@ -25,6 +25,11 @@ public record QuietPort(
     }
 
     @Override
+    public MemoryBudget claimMemory() {
+        throw new AssertionError("no client has a lease");
+    }
+
+    @Override
     public void returnToGroup(Group group, List<BacklogEntry> messages) {
         throw new AssertionError("nothing was delivered");
     }

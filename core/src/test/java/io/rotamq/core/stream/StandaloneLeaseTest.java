@@ -3,9 +3,12 @@ package io.rotamq.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.stream.model.GroupType;
+import io.rotamq.core.worker.PendingClaim;
 import io.rotamq.mqtt.UserProperty;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -13,6 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leases on one broker, which may crash. */
 class StandaloneLeaseTest extends LeaseContract<StreamWorld> {
+    private static final String LARGE_RESULT = "done\n" + "x".repeat(64 << 10);
+
     StandaloneLeaseTest() {
         super(new StreamWorld());
     }
@@ -88,6 +93,88 @@ class StandaloneLeaseTest extends LeaseContract<StreamWorld> {
         pass(1_000);
         assertThat(next.runningPayloads()).containsExactly("k:0");
         assertThat(next.stopping).isEmpty();
+    }
+
+    @Test
+    void noJobIsSentWhileManyLargeResultsAreUnsaved() {
+        declare(GroupType.KEY_SHARED);
+        LeaseClient worker = worker("a", 1);
+        world.publish(600, "k");
+        pass(500);
+
+        // No time passes, so the partition saves at most once.
+        finishWithLargeResults(worker);
+        assertThat(worker.seen).hasSizeBetween(256, 300);
+
+        for (int saves = 0; saves < 3; saves++) {
+            pass(500);
+            finishWithLargeResults(worker);
+        }
+        assertThat(worker.payloads())
+                .isEqualTo(IntStream.range(0, 600).mapToObj(job -> "k:" + job).toList());
+    }
+
+    private static void finishWithLargeResults(LeaseClient worker) {
+        while (!worker.running.isEmpty()) {
+            worker.end(worker.runningPayloads().getFirst(), LARGE_RESULT);
+        }
+    }
+
+    @Test
+    void resultsWithoutAClaimHaveAQuotaThatLeavesRoomForOtherWorkers() {
+        declare(GroupType.KEY_SHARED);
+        LeaseClient worker = busyWorker();
+        int quota = (int) (PendingClaim.budget(memoryLimit()).limit() * 3 / 4 / (128 << 10));
+
+        // The second gets as much as the first, whose connection has ended.
+        for (int connections = 0; connections < 2; connections++) {
+            world.connectProperties = List.of(new UserProperty("rotamq-lease", "0123456789abcdef"));
+            StreamClient stranger = world.connect("stranger", 1, 0);
+            for (int job = 0; job < quota + 10; job++) {
+                stranger.publish("$SYS/settle/0.%d.1.0.0.0".formatted(job), LARGE_RESULT, 1, -1);
+                world.settle();
+            }
+            assertThat(stranger.refusals)
+                    .hasSizeBetween(10, 12)
+                    .allMatch(each -> each.contains("no memory left"));
+        }
+
+        worker.cut();
+        worker.end("k:0", LARGE_RESULT);
+        worker.connect();
+        pass(1_000);
+        assertThat(worker.payloads()).containsExactly("k:0", "k:1");
+    }
+
+    @Test
+    void aClaimWithoutRoomIsNotReplacedByALaterHeartbeat() {
+        declare(GroupType.KEY_SHARED);
+        world.publish(1, "k");
+        world.connectProperties = List.of(new UserProperty("rotamq-lease", "0123456789abcdef"));
+        String claim =
+                IntStream.range(0, 20_000)
+                        .mapToObj("\nrunning $SYS/settle/0.%d.1.0.0.0"::formatted)
+                        .collect(Collectors.joining("", "heartbeat 1", ""));
+        long fitting = PendingClaim.budget(memoryLimit()).limit() / (20_000 * 192);
+        StreamClient last = null;
+        for (int connections = 0; connections <= fitting; connections++) {
+            last = world.connect("stranger-" + connections, 1, 0);
+            last.publish("$SYS/settle/heartbeat", claim, 1, -1);
+            world.settle();
+        }
+        assertThat(last.refusals).singleElement().asString().contains("no memory left");
+
+        last.subscribe(StreamWorld.GROUP, 1);
+        world.settle();
+        last.publish("$SYS/settle/heartbeat", "heartbeat 2", 1, -1);
+        world.pass(31_000);
+
+        assertThat(last.seen).isEmpty();
+        assertThat(last.isClosed()).isTrue();
+    }
+
+    private long memoryLimit() {
+        return world.settings(1).limits().memory();
     }
 
     @Test

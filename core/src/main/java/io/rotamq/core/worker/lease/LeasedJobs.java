@@ -25,8 +25,14 @@ final class LeasedJobs {
 
     private final Map<JobName, Job> running = new LinkedHashMap<>();
 
-    /** By partition, in their order. */
-    private final Map<Integer, List<Job>> unsaved = new HashMap<>();
+    /** By partition. */
+    private final Map<Integer, Unsaved> unsaved = new HashMap<>();
+
+    /** The jobs whose results are not saved, in their order, and the length of those results. */
+    private static final class Unsaved {
+        final List<Job> jobs = new ArrayList<>();
+        long chars;
+    }
 
     /** One job. Its result goes to the leader that has sent it, and if need be into the reports. */
     static final class Job {
@@ -111,7 +117,15 @@ final class LeasedJobs {
         job.result = result;
         job.report = lastReport;
         job.heartbeat = lastHeartbeat;
-        unsaved.computeIfAbsent(job.name.partition(), _ -> new ArrayList<>()).add(job);
+        Unsaved ofPartition = unsaved.computeIfAbsent(job.name.partition(), _ -> new Unsaved());
+        ofPartition.jobs.add(job);
+        ofPartition.chars += result.detail().length();
+    }
+
+    /** The length of the results that a partition has yet to save. */
+    long unsavedChars(int partition) {
+        Unsaved ofPartition = unsaved.get(partition);
+        return ofPartition == null ? 0 : ofPartition.chars;
     }
 
     /** Forgets the results that are saved. A loss never is, since its job may still be running. */
@@ -122,13 +136,15 @@ final class LeasedJobs {
                 job.progress = null;
             }
         }
-        List<Job> jobs = unsaved.get(confirmation.partition());
-        if (jobs != null) {
+        Unsaved ofPartition = unsaved.get(confirmation.partition());
+        if (ofPartition != null) {
+            List<Job> jobs = ofPartition.jobs;
             Set<Long> excepted = Set.copyOf(confirmation.unsaved());
             jobs.removeIf(job ->
                     job.report < confirmation.mark().report()
                             && !job.result.isLoss()
                             && (excepted.isEmpty() || !excepted.contains(job.name.offset())));
+            ofPartition.chars = jobs.stream().mapToLong(job -> job.result.detail().length()).sum();
         }
     }
 
@@ -173,6 +189,6 @@ final class LeasedJobs {
     }
 
     private Stream<Job> unsaved() {
-        return unsaved.values().stream().flatMap(List::stream);
+        return unsaved.values().stream().flatMap(each -> each.jobs.stream());
     }
 }

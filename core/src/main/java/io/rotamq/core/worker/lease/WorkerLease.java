@@ -35,6 +35,9 @@ public final class WorkerLease {
      */
     private static final long UNREPORTED_CHARS = 1 << 20;
 
+    /** With so much unsaved, a partition's next jobs wait, or a slow disk would fill the heap. */
+    private static final long MAX_UNSAVED_CHARS = 16 << 20;
+
     private final LeaseId id;
     private final LocalLeases leases;
     private final EventLoop loop;
@@ -44,7 +47,7 @@ public final class WorkerLease {
     /** By partition, the round in which a job has last gone back; only where order needs it. */
     private final Map<Integer, Integer> brokenRounds = new HashMap<>();
 
-    /** The deliveries that wait until their partition has confirmed the lease, in their order. */
+    /** The deliveries that wait for a confirmation by their partition, in their order. */
     private final Map<Integer, List<Runnable>> withheld = new HashMap<>();
 
     /** The running jobs that were sent before the connection subscribed again. */
@@ -175,12 +178,17 @@ public final class WorkerLease {
         Job job = jobs.add(name, delivery, loop.meter().latencies().now());
         job.report = reports;
         JobListener listener = result -> ended(job, result);
-        if (!renewals.covers(name.partition()) && state == State.CONNECTED) {
+        if (isBehind(name.partition()) && state == State.CONNECTED) {
             withheld.computeIfAbsent(name.partition(), _ -> new ArrayList<>())
                     .add(() -> (mayStart(job) ? send : refuse).accept(listener));
         } else {
             (mayStart(job) ? send : refuse).accept(listener);
         }
+    }
+
+    /** Only a confirmation by that partition ends this. */
+    private boolean isBehind(int partition) {
+        return !renewals.covers(partition) || jobs.unsavedChars(partition) >= MAX_UNSAVED_CHARS;
     }
 
     /** A job that its leader sent before it knew of an earlier one's return would overtake that. */
@@ -310,7 +318,7 @@ public final class WorkerLease {
                 news = true;
             }
         }
-        if (renewals.covers(partition)) {
+        if (!isBehind(partition)) {
             sendWithheld(partition);
         }
         Mark promise = promise();
