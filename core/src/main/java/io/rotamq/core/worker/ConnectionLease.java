@@ -181,7 +181,7 @@ public final class ConnectionLease {
             case Settlement.End(_, JobResult result) -> {
                 claimed.remove(name);
                 if (listener == null || latest == null) {
-                    yield pending.add(name, result) ? null : NO_ROOM;
+                    yield pending.add(name, result, listener != null) ? null : NO_ROOM;
                 }
                 listener.settled(Map.of(name, result));
                 yield null;

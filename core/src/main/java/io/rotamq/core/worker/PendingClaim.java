@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 public final class PendingClaim {
     private static final long MIN_BUDGET = 32 << 20;
 
+    /** For a group's worker. Its unsaved results are far fewer, and no report carries more. */
+    private static final long MAX_WORKER_BYTES = 128 << 20;
+
     /** For a job's name and its entries in the maps. */
     private static final int JOB_BYTES = 192;
 
@@ -29,9 +32,17 @@ public final class PendingClaim {
         return new MemoryBudget(Math.max(MIN_BUDGET, messageMemory / 4));
     }
 
-    /** Keeps a repeated result; false if the connection's quota has no room for it. */
-    boolean add(JobName name, JobResult result) {
-        if (!reserve(JOB_BYTES + size(result.detail()) + size(result.progress()))) {
+    /**
+     * Keeps a repeated result; false if there is no room for it.
+     *
+     * @param joined exempts a group's worker from the quota, since a refusal repeats a finished job
+     */
+    boolean add(JobName name, JobResult result, boolean joined) {
+        long size = JOB_BYTES + size(result.detail()) + size(result.progress());
+        if (joined && bytes + size <= MAX_WORKER_BYTES) {
+            budget.charge(size);
+            bytes += size;
+        } else if (!reserve(size)) {
             return false;
         }
         results.put(name, result);

@@ -114,6 +114,32 @@ class StandaloneLeaseTest extends LeaseContract<StreamWorld> {
                 .isEqualTo(IntStream.range(0, 600).mapToObj(job -> "k:" + job).toList());
     }
 
+    @Test
+    void largeResultsOutlastACrashAlthoughAnotherClientHasUsedItsQuota() {
+        declare(GroupType.KEY_SHARED);
+        LeaseClient worker = worker("a", 1);
+        world.publish(1, StreamWorld.keys(600));
+        pass(500);
+        finishWithLargeResults(worker);
+        worker.connection = null;
+        world.crash();
+        world.connectProperties = List.of(new UserProperty("rotamq-lease", "0123456789abcdef"));
+        StreamClient stranger = world.connect("stranger", 1, 0);
+        for (int job = 0; job < 10_000 && stranger.refusals.isEmpty(); job++) {
+            stranger.publish("$SYS/settle/0.%d.1.0.0.0".formatted(job), LARGE_RESULT, 1, -1);
+            world.settle();
+        }
+        assertThat(stranger.refusals).isNotEmpty();
+
+        worker.connect();
+        for (int saves = 0; saves < 4; saves++) {
+            pass(500);
+            finishWithLargeResults(worker);
+        }
+
+        assertThat(worker.payloads()).hasSize(600).doesNotHaveDuplicates();
+    }
+
     private static void finishWithLargeResults(LeaseClient worker) {
         while (!worker.running.isEmpty()) {
             worker.end(worker.runningPayloads().getFirst(), LARGE_RESULT);
