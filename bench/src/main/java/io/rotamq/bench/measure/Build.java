@@ -8,12 +8,10 @@ import io.rotamq.bench.process.Rivals;
 import io.rotamq.testkit.process.BrokerLauncher;
 import io.rotamq.testkit.process.Commands;
 import io.rotamq.testkit.process.EtcdProcess;
-import io.rotamq.testkit.process.FreePort;
 import io.rotamq.testkit.process.Workspace;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 
 /** Starts nodes and clusters of one build of RotaMQ, under one name in the tables. */
 public record Build(
@@ -22,7 +20,7 @@ public record Build(
         BrokerLauncher launcher,
         String javaOptions,
         List<String> overrides) {
-    private static final List<String> NODES = List.of("N1", "N2", "N3");
+    public static final List<String> NODES = List.of("N1", "N2", "N3");
     private static final String DEFAULT_JAVA_OPTIONS =
             "-Xmx2g " + Jvm.GC_LOG + " " + Rivals.FIXED_COMPILER_THREADS;
 
@@ -33,6 +31,11 @@ public record Build(
     /** With a maximum heap such as 256m, unless --java-opts sets another. */
     public Build withHeap(String size) {
         return new Build(name, workspace, launcher, "-Xmx" + size + " " + javaOptions, overrides);
+    }
+
+    /** With a wrapper around its nodes, as in {@link BrokerLauncher#through}. */
+    public Build through(List<String> wrapper) {
+        return new Build(name, workspace, launcher.through(wrapper), javaOptions, overrides);
     }
 
     /** Starts one node. */
@@ -59,35 +62,19 @@ public record Build(
         return new Cluster(name, null, prepareFromFolder(settings)).start();
     }
 
-    /** Creates a cluster folder, and prepares its nodes N1, N2 and N3, which run their own etcd. */
+    /** Creates a cluster folder, and prepares its nodes, which run their own etcd. */
     public List<Node> prepareFromFolder(String... settings) throws IOException {
-        return prepareFromFolder(_ -> List.of(), settings);
-    }
-
-    /** The same with a wrapper by the name of the node, as in {@link BrokerLauncher#through}. */
-    public List<Node> prepareFromFolder(Function<String, List<String>> wrappers, String... settings)
-            throws IOException {
-        Folder folder =
-                Folder.create(
-                        workspace,
-                        launcher,
-                        NODES.stream()
-                                .map(node -> node + "=127.0.0.1:" + FreePort.takeRange(8))
-                                .toList());
+        Folder folder = folder();
         List<Node> nodes = new ArrayList<>();
         for (String node : NODES) {
-            Build wrapped =
-                    new Build(
-                            name,
-                            workspace,
-                            launcher.through(wrappers.apply(node)),
-                            javaOptions,
-                            overrides);
-            nodes.add(
-                    wrapped.prepare(
-                            node, Commands.of(folder.settingsFor(node), List.of(settings))));
+            nodes.add(prepare(node, Commands.of(folder.settingsFor(node), List.of(settings))));
         }
         return nodes;
+    }
+
+    /** Creates a cluster folder for the {@link #NODES}. */
+    public Folder folder() throws IOException {
+        return Folder.create(workspace, launcher, NODES.stream().map(Folder::onLoopback).toList());
     }
 
     /** A node that is not started yet. */

@@ -17,6 +17,7 @@ import io.rotamq.bench.table.jobs.JobQueuesTable;
 import io.rotamq.bench.table.jobs.NewestOnlyTable;
 import io.rotamq.bench.table.reconnect.ReconnectTable;
 import io.rotamq.bench.table.slow.DrainTable;
+import io.rotamq.bench.table.slow.NodeChangesTable;
 import io.rotamq.bench.table.slow.SlowDisksTable;
 import io.rotamq.bench.table.slow.SlowLeaderTable;
 import io.rotamq.bench.table.stream.ApplyTable;
@@ -83,6 +84,7 @@ final class Tables implements Iterable<String> {
 
     private void addOthers() {
         add("slow-disks", new SlowDisksTable(), new Plan(0, 1, 1, USUAL.rows()));
+        add("node-changes", new NodeChangesTable(), new Plan(10, 1, 1, USUAL.rows()));
         add("worker-failover", new WorkerFailoverTable(), USUAL);
         add("speed", new SpeedTable(), USUAL);
         add("warm-up", new WarmUpTable(), Plan.of(21, 4));

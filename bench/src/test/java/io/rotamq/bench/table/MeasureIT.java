@@ -121,6 +121,17 @@ class MeasureIT {
 
     @Test
     @Tag("full") // runs a benchmark
+    void measuresTheOtherClientsOfAClusterThatGrows() {
+        assertThat(run("node-changes", "--rows=added", "--scale=0.02", "--warmup=2", "--classes"))
+                .as("%s", output)
+                .isZero();
+
+        assertThat(output.toString())
+                .containsPattern("N5 is added \\| RotaMQ( \\| [\\d,.]+){7} \\|");
+    }
+
+    @Test
+    @Tag("full") // runs a benchmark
     void measuresABacklogUnderNewestOnly() {
         assertThat(run("newest-only", "--scale=0.01", "--classes")).as("%s", output).isZero();
 

@@ -4,6 +4,7 @@ import io.rotamq.bench.measure.Build;
 import io.rotamq.bench.measure.Harness;
 import io.rotamq.bench.process.Cluster;
 import io.rotamq.bench.process.EtcdMember;
+import io.rotamq.bench.process.Folder;
 import io.rotamq.bench.process.Node;
 import io.rotamq.testkit.process.Commands;
 import io.rotamq.testkit.process.FreePort;
@@ -13,11 +14,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** A new cluster from a folder, with one stream for the readings of its devices and other jobs. */
 final class Site implements AutoCloseable {
@@ -29,26 +31,21 @@ final class Site implements AutoCloseable {
     private static final String STREAM = "/api/v1/streams/" + NAME;
 
     private final Build build;
-    private final Cluster cluster;
+    private final Folder folder;
     private final Map<String, SlowDisk> disks = new HashMap<>();
+    private Cluster cluster;
 
     /** With {@code slowable}, each node has a {@link #disk}. */
     Site(Harness harness, Build build, boolean slowable) throws IOException {
         this.build = build;
+        folder = build.folder();
         Path settings = Files.createTempDirectory(harness.directory(), "syncs-");
-        Function<String, List<String>> disk =
-                name ->
-                        disks.computeIfAbsent(name, _ -> new SlowDisk(settings.resolve(name)))
-                                .wrapper();
-        // Linux shares the CPU among sessions first, so a busy node cannot starve the other nodes
-        // or the clients in this process.
-        List<Node> nodes =
-                build.prepareFromFolder(
-                        name -> Commands.of("setsid", slowable ? disk.apply(name) : List.of()));
-        for (Node node : nodes) {
-            // A node that was fenced opens its listeners again.
-            node.set("mqtt.port", Integer.toString(FreePort.take()));
-            node.set("admin.port", Integer.toString(FreePort.take()));
+        List<Node> nodes = new ArrayList<>();
+        for (String name : Build.NODES) {
+            if (slowable) {
+                disks.put(name, new SlowDisk(settings.resolve(name)));
+            }
+            nodes.add(prepare(name));
         }
         cluster = new Cluster(build.name(), null, nodes).start();
         nodes.getFirst()
@@ -59,6 +56,31 @@ final class Site implements AutoCloseable {
                         {"name": "%s", "topics": ["%s/#"], "partitions": 6, "key": "topic-level:3"}
                         """
                                 .formatted(NAME, TOPICS));
+    }
+
+    /** Adds a node to the folder's peers, and starts it. */
+    void add(String name) throws IOException {
+        folder.add(Folder.onLoopback(name));
+        Node node = prepare(name);
+        cluster =
+                new Cluster(
+                        build.name(),
+                        null,
+                        Stream.concat(nodes().stream(), Stream.of(node)).toList());
+        node.start();
+    }
+
+    private Node prepare(String name) throws IOException {
+        SlowDisk disk = disks.get(name);
+        // Linux shares the CPU among sessions first, so a busy node cannot starve the other nodes
+        // or the clients in this process.
+        Node node =
+                build.through(Commands.of("setsid", disk == null ? List.of() : disk.wrapper()))
+                        .prepare(name, folder.settingsFor(name));
+        // A node that was fenced opens its listeners again.
+        node.set("mqtt.port", Integer.toString(FreePort.take()));
+        node.set("admin.port", Integer.toString(FreePort.take()));
+        return node;
     }
 
     Cluster cluster() {

@@ -1,6 +1,8 @@
 package io.rotamq.bench.table.slow;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /** The waits of publishes for their PUBACKs. Times are those of {@link System#nanoTime}. */
 record Waits(List<Publish> publishes) {
@@ -28,6 +30,11 @@ record Waits(List<Publish> publishes) {
                 .skip(Math.max(0, Math.ceilDiv(publishes.size() * percent, 100) - 1))
                 .findFirst()
                 .orElse(Double.NaN);
+    }
+
+    Optional<Publish> longest() {
+        return publishes.stream()
+                .max(Comparator.comparingLong(each -> each.answered() - each.due()));
     }
 
     double longestSeconds() {
