@@ -6,6 +6,7 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.rotamq.formats.tls.NativeCrypto;
 import io.rotamq.formats.tls.PemReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,6 +51,7 @@ public final class ReloadingSslContext extends SslContext {
         this.certificate = certificate;
         this.key = key;
         this.password = password;
+        NativeCrypto.install(); // for the whole process, and so for Raft's connections too
         fingerprint = PemReader.fingerprint(ca, certificate, key);
         current = build();
     }

@@ -12,9 +12,9 @@ import javax.crypto.KeyAgreement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the signatures and key agreements of the JDK's TLS computed by Amazon Corretto Crypto
- * Provider, which takes a fraction of the time and needs no warm-up. The protocol and the
- * encryption of records stay the JDK's, as does everything where its library cannot be loaded.
+ * Has the signatures, key agreements and AES-GCM of the JDK's TLS computed by Amazon Corretto
+ * Crypto Provider, which takes a fraction of the time and needs no warm-up. The protocol stays the
+ * JDK's, as does everything where its library cannot be loaded.
  */
 public final class NativeCrypto {
 
@@ -23,6 +23,7 @@ public final class NativeCrypto {
 
     private static final Map<String, List<String>> ALGORITHMS =
             Map.of(
+                    "Cipher", List.of("AES/GCM/NoPadding"),
                     "KeyPairGenerator", List.of("EC"),
                     "KeyAgreement", List.of("ECDH"),
                     "Signature",
@@ -83,7 +84,7 @@ public final class NativeCrypto {
     private static final class Selection extends Provider {
 
         Selection(Provider all) {
-            super("RotaMQ", all.getVersionStr(), "Public-key algorithms of " + all.getName());
+            super("RotaMQ", all.getVersionStr(), "Some algorithms of " + all.getName());
             ALGORITHMS.forEach(
                     (type, names) -> names.forEach(name -> offer(all.getService(type, name))));
         }

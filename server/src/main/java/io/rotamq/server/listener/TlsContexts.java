@@ -76,7 +76,7 @@ final class TlsContexts {
     static TlsContexts load(TlsFiles files, TransportCounters counters) throws IOException {
         String obstacle = NativeCrypto.install();
         if (obstacle != null) {
-            LOG.info("TLS: handshakes use Java's own cryptography, which is slower: {}", obstacle);
+            LOG.info("TLS: using Java's own cryptography, which is slower: {}", obstacle);
         }
         byte[] content = fingerprint(files);
         TlsContexts contexts = new TlsContexts(files, counters, build(files), content);

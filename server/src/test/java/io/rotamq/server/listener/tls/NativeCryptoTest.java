@@ -5,10 +5,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.channel.epoll.Epoll;
 import io.rotamq.formats.tls.NativeCrypto;
+import java.nio.ByteBuffer;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.Signature;
+import javax.crypto.Cipher;
 import javax.crypto.KeyAgreement;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +52,21 @@ class NativeCryptoTest {
         theirs.doPhase(one.getPublic(), true);
 
         assertThat(ours.generateSecret("Generic").getEncoded()).isEqualTo(theirs.generateSecret());
+    }
+
+    @Test
+    void decryptsInPlaceWhatTheJdkHasEncrypted() throws Exception {
+        SecretKeySpec key = new SecretKeySpec(new byte[16], "AES");
+        GCMParameterSpec nonce = new GCMParameterSpec(128, new byte[12]);
+        Cipher theirs = Cipher.getInstance("AES/GCM/NoPadding", "SunJCE");
+        theirs.init(Cipher.ENCRYPT_MODE, key, nonce);
+        ByteBuffer record = ByteBuffer.wrap(theirs.doFinal(new byte[] {1, 2, 3}));
+        Cipher ours = Cipher.getInstance("AES/GCM/NoPadding");
+        ours.init(Cipher.DECRYPT_MODE, key, nonce);
+
+        assertThat(ours.doFinal(record.duplicate(), record)).isEqualTo(3);
+        assertThat(record.array()).startsWith(1, 2, 3);
+        assertThat(ours.getProvider().getName()).isEqualTo("RotaMQ");
     }
 
     @Test
