@@ -34,7 +34,7 @@ final class GroupLeader {
     private Interval transferBackoff = new Interval(Duration.ZERO);
     private final Interval changeBackoff = new Interval(Duration.ofSeconds(1));
     private final Interval appendersComplete = new Interval(Duration.ofSeconds(3));
-    private final Interval changeProgress = new Interval(Duration.ofSeconds(5));
+    private final Interval changeProgress = new Interval(Duration.ofSeconds(1));
     private final Interval wellConnected = new Interval(Duration.ofSeconds(5));
     private final Interval preferredEligible = new Interval(Duration.ofSeconds(5));
     private final Interval formerDiskWait = new Interval(Duration.ofMinutes(1));
@@ -76,7 +76,10 @@ final class GroupLeader {
                         .toList());
         // Read first: a configuration from before the end of a change would be outdated.
         boolean changing = !change.isDone();
-        if (hasLostAppender(changing) || hasStalledChange(changing)) {
+        if (hasStalledChange(changing)) {
+            var _ = replica.appendNoOp();
+        }
+        if (hasLostAppender(changing)) {
             LOG.warn(
                     "Stepping down as leader of {}, to resume replication to all its replicas",
                     group.name());
@@ -120,7 +123,7 @@ final class GroupLeader {
 
     /**
      * Ratis learns that a new peer has caught up only from its reply to an append. If that was lost
-     * and the log is idle, the change never ends; a new term appends an entry.
+     * and the log is idle, the change ends only with the next entry.
      */
     private boolean hasStalledChange(boolean changing) {
         if (changing) {

@@ -88,7 +88,7 @@ final class LogCompaction {
         noOpsLeft = freesSpace || !quiet ? NO_OP_CHECKS : Math.max(0, noOpsLeft - 1);
         if (quiet && noOpsLeft > 0 && replica.isLeader()) {
             // A replica can take a snapshot only at a new index, and only the leader makes one.
-            replica.submit(Command.NO_OP);
+            replica.appendNoOp();
         }
         replica.purgeLog();
     }

@@ -291,11 +291,16 @@ public final class Replica {
      * all writes until the next election.
      */
     private CompletableFuture<Boolean> resumeAfterFailedTransfer() {
-        return submit(Command.NO_OP)
+        return appendNoOp()
                 .thenComposeAsync(written ->
                         written || !isLeader()
                                 ? CompletableFuture.completedFuture(false)
                                 : stepDown().thenApply(_ -> false));
+    }
+
+    /** Commits an entry that changes nothing. */
+    public CompletableFuture<Boolean> appendNoOp() {
+        return submit(Command.NO_OP);
     }
 
     /** Unlike a transfer, this also works during a change of voters, which it aborts. */
