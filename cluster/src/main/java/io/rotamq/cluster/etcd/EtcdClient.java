@@ -349,6 +349,7 @@ public final class EtcdClient implements Registry, AutoCloseable {
         public void established(EtcdSession active) {
             counters.connections.incrementAndGet();
             LOG.info("Connected with etcd at {}", members.current());
+            lastFailure = "etcd at " + members.current() + " does not answer";
             moving = false;
             lease = active.lease();
             writes.use(active);
