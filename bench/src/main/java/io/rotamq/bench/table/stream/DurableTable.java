@@ -40,9 +40,7 @@ public final class DurableTable implements Table {
         List<Integer> clients =
                 CLIENTS.stream().filter(each -> harness.wants(replicatedLabel(each))).toList();
         if (!clients.isEmpty()) {
-            for (Build build : harness.builds()) {
-                replicated(harness, table, build, clients);
-            }
+            replicated(harness, table, clients);
         }
         if (harness.wantsRivals()) {
             rivals(harness);
@@ -77,19 +75,23 @@ public final class DurableTable implements Table {
         }
     }
 
-    private static void replicated(
-            Harness harness, Comparison table, Build build, List<Integer> clients)
+    private static void replicated(Harness harness, Comparison table, List<Integer> clients)
             throws IOException {
-        Cluster cluster = build.clusterFromFolder();
-        String load = StreamSetup.declare(cluster, "t", StreamSetup.PARTITIONS, "shared");
-        harness.warmUp(cluster, load, REPLICATED_WARMUP_FACTOR);
+        List<Cluster> clusters = new ArrayList<>();
+        String load = "";
+        for (Build build : harness.builds()) {
+            Cluster cluster = build.clusterFromFolder();
+            clusters.add(cluster);
+            load = StreamSetup.declare(cluster, "t", StreamSetup.PARTITIONS, "shared");
+            harness.warmUp(cluster, load, REPLICATED_WARMUP_FACTOR);
+        }
         for (int count : clients) {
             table.add(
                     replicatedLabel(count),
-                    List.of(cluster),
+                    clusters,
                     load + " --publishers " + count + " --subscribers " + count);
         }
-        cluster.kill();
+        clusters.forEach(Cluster::kill);
     }
 
     private static void rivals(Harness harness) throws IOException {
