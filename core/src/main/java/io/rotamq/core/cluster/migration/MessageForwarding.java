@@ -35,6 +35,14 @@ final class MessageForwarding {
     private final ClusterShard clusterShard;
     private int active;
 
+    /** The forwardings whose end their owner has not heard yet. */
+    private int unreported;
+
+    /** Until then, a stop of this node waits for those. */
+    private long reportDeadline;
+
+    private boolean stopping;
+
     MessageForwarding(
             MigrationRouter router,
             MigrationLoop loop,
@@ -53,7 +61,17 @@ final class MessageForwarding {
     }
 
     boolean isIdle() {
-        return active == 0 && loop.pages().isIdle();
+        return active == 0
+                && (unreported == 0 || loop.now() >= reportDeadline)
+                && loop.pages().isIdle();
+    }
+
+    /** The next process would not repeat an end, so the owner's wait would have to run out. */
+    void beginStop() {
+        if (!stopping) {
+            stopping = true;
+            reportDeadline = loop.now() + Deduplicator.MEMORY;
+        }
     }
 
     /** The registry says that another node has committed this evicted session. */
@@ -161,10 +179,18 @@ final class MessageForwarding {
     /**
      * The owner's wait does not run out while it cannot hear this node, however long that takes.
      */
-    private void repeatEnd(SessionSnapshot last, Frame.Verdict verdict) {
-        if (verdict == Frame.Verdict.NOT_OWNER || verdict == Frame.Verdict.GONE) {
-            loop.schedule(HEARTBEAT_MILLIS, () -> send(last, next -> repeatEnd(last, next)));
-        }
+    private void reportEnd(SessionSnapshot last, long slowFrom) {
+        send(
+                last,
+                verdict -> {
+                    if (verdict == Frame.Verdict.NOT_OWNER || verdict == Frame.Verdict.GONE) {
+                        loop.schedule(
+                                loop.now() < slowFrom ? INTERVAL_MILLIS : HEARTBEAT_MILLIS,
+                                () -> reportEnd(last, slowFrom));
+                    } else {
+                        unreported--;
+                    }
+                });
     }
 
     /** Pages wait for as long as the registry names an owner, since its node may return. */
@@ -287,24 +313,11 @@ final class MessageForwarding {
             snapshots.deleteMoved(entry);
 
             if (endAwaited) {
-                reportEnd(last.withForwarding(Forwarding.ENDED), loop.now() + Deduplicator.MEMORY);
-            } else {
-                loop.afterCommit(() -> active--);
+                unreported++;
+                reportDeadline = loop.now() + Deduplicator.MEMORY;
+                reportEnd(last.withForwarding(Forwarding.ENDED), reportDeadline);
             }
-        }
-
-        /** Until the deadline, a stop of this node waits for the answer. */
-        private void reportEnd(SessionSnapshot last, long deadline) {
-            send(
-                    last,
-                    verdict -> {
-                        if (verdict == Frame.Verdict.NOT_OWNER && loop.now() < deadline) {
-                            loop.schedule(INTERVAL_MILLIS, () -> reportEnd(last, deadline));
-                        } else {
-                            loop.afterCommit(() -> active--);
-                            repeatEnd(last, verdict);
-                        }
-                    });
+            loop.afterCommit(() -> active--);
         }
     }
 }

@@ -195,6 +195,7 @@ public final class SessionMigration {
      */
     public boolean handOver() {
         inbound.close();
+        forwarding.beginStop();
         if (router.cluster.membership().isLast()) {
             return isIdle();
         }

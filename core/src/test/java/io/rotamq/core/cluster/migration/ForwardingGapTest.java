@@ -222,6 +222,23 @@ class ForwardingGapTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void aNodeThatStopsAfterALongPartitionStillReportsTheEnd(boolean replicated) {
+        move(replicated);
+        world.links.cut("n1", "n3");
+        world.links.release("n4", "n1");
+        world.pass(45_000);
+        publish(1, "1");
+
+        world.links.heal("n1", "n3");
+        world.stop("n1");
+        world.pass(500);
+
+        assertThat(device.received).containsExactly("1");
+        assertThat(world.total(Counter.CLUSTER_MOVES_UNHEARD)).isZero();
+    }
+
+    @ParameterizedTest
     @CsvSource({"1", "2"})
     void theWaitDoesNotRunOutWhileTheNextNodeCommitsItsFrozenCopy(int qos) {
         move(true);

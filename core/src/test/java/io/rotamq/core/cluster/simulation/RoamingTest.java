@@ -37,7 +37,7 @@ class RoamingTest {
 
     /** Each of these has once had a message lost or out of order, or a late will. */
     @ParameterizedTest
-    @ValueSource(longs = {60, 942, 1123, 4259, 228_324, 236_226})
+    @ValueSource(longs = {60, 942, 1123, 4259, 228_324, 236_226, 240_739})
     void keepsThatOrderUnderRareFaults(long seed) {
         assertThat(SeedRunner.run(Plan.roaming(seed), 500)).isPositive();
     }
