@@ -35,12 +35,16 @@ public final class NodeChangesTable implements Table {
                 "Cut off");
         for (String change : List.of(RESTARTED, ADDED)) {
             for (int run = 0; run < harness.runs() && harness.wants(change); run++) {
-                for (Build build : harness.builds()) {
-                    try (Site site = new Site(harness, build, false);
-                            Pool pool = new Pool(harness, site, Pool.SHORT_JOB)) {
-                        new Trial(harness, site, pool).run(change);
-                    }
-                }
+                addRows(harness, change);
+            }
+        }
+    }
+
+    private static void addRows(Harness harness, String change) throws IOException {
+        for (Build build : harness.builds()) {
+            try (Site site = new Site(harness, build, false);
+                    Pool pool = new Pool(harness, site, Pool.SHORT_JOB)) {
+                new Trial(harness, site, pool).run(change);
             }
         }
     }
