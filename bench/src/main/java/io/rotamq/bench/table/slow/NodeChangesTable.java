@@ -32,7 +32,7 @@ public final class NodeChangesTable implements Table {
                 "Longest wait, s",
                 "No job for, s",
                 "Refused",
-                "Cut off");
+                "Publishers cut off");
         for (String change : List.of(RESTARTED, ADDED)) {
             for (int run = 0; run < harness.runs() && harness.wants(change); run++) {
                 addRows(harness, change);

@@ -35,7 +35,7 @@ class RoamingTest {
         assertThat(receptions).isGreaterThan(SEEDS);
     }
 
-    /** Each of these has once had a message lost or out of order, or a late will. */
+    /** Each of these has once had a message lost, late or out of order, or a late will. */
     @ParameterizedTest
     @ValueSource(longs = {60, 942, 1123, 4259, 228_324, 236_226, 240_739})
     void keepsThatOrderUnderRareFaults(long seed) {
