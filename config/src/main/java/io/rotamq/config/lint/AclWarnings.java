@@ -9,12 +9,14 @@ import io.rotamq.mqtt.topic.TopicPattern;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds ACL rules that are valid but cannot do what their author meant. */
 public final class AclWarnings {
     private static final Pattern PLACEHOLDER = Pattern.compile("%[uc]|\\$\\{");
     private static final TopicPattern BRIDGE_STATES = TopicPattern.of("$SYS/broker/connection/#");
+    private static final TopicPattern EVERYTHING = TopicPattern.of("#");
 
     /** Bounds the pairwise comparison in generated lists. */
     private static final int MAX_COMPARED = 1_000;
@@ -34,6 +36,11 @@ public final class AclWarnings {
 
         boolean allowsNameOnly() {
             return allows() && share != null && share.isNameOnly();
+        }
+
+        /** Only such a rule admits a client to a durable group. */
+        boolean namesGroups() {
+            return rule.action() != Action.PUBLISH && (share != null || topics.equals(EVERYTHING));
         }
 
         Action action() {
@@ -56,7 +63,7 @@ public final class AclWarnings {
 
     /** Whether an earlier rule decides all that the rule at that index would. */
     public boolean isOverridden(int index) {
-        return shadowed(index).isPresent();
+        return shadowing(index).anyMatch(i -> !stillDecidesDurableGroups(i, index));
     }
 
     private static Optional<String> placeholder(AclRule rule) {
@@ -93,16 +100,31 @@ public final class AclWarnings {
     }
 
     private Optional<String> shadowed(int index) {
-        for (int i = 0; i < Math.min(index, MAX_COMPARED); i++) {
-            if (shadows(rules.get(i), rules.get(index))) {
-                return Optional.of(
-                        "is overridden by rule "
-                                + (i + 1)
-                                + ", because the first rule that applies decides; move it above"
-                                + " that rule, or remove it");
-            }
-        }
-        return Optional.empty();
+        // A rule that is needed for durable groups is the usual partner of one on the topics.
+        return shadowing(index)
+                .filter(i -> !(rules.get(index).allows() && stillDecidesDurableGroups(i, index)))
+                .mapToObj(i -> overridden(i + 1, stillDecidesDurableGroups(i, index)))
+                .findFirst();
+    }
+
+    private static String overridden(int number, boolean onlyForPlainGroups) {
+        return ("is overridden by rule %d%s, because the first rule that applies decides; move it"
+                        + " above that rule%s")
+                .formatted(
+                        number,
+                        onlyForPlainGroups ? " for plain groups" : "",
+                        onlyForPlainGroups ? "" : ", or remove it");
+    }
+
+    private IntStream shadowing(int index) {
+        return IntStream.range(0, Math.min(index, MAX_COMPARED))
+                .filter(i -> shadows(rules.get(i), rules.get(index)));
+    }
+
+    private boolean stillDecidesDurableGroups(int earlier, int later) {
+        return rules.get(earlier).allows()
+                && !rules.get(earlier).namesGroups()
+                && rules.get(later).namesGroups();
     }
 
     private static boolean shadows(Parsed earlier, Parsed later) {

@@ -13,9 +13,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rules are abbreviated to {@code permission topic [action]}, separated by commas. */
 class AclConfigurationTest {
@@ -70,12 +72,47 @@ class AclConfigurationTest {
                     deny $share/b, allow #         | write $share/NAME/#
                     allow $SYS/x publish           | use action: subscribe
                     allow #, deny secret/#         | overridden by rule 1
-                    allow orders, deny $share/b/#  | overridden by rule 1
+                    allow orders, deny $share/b/#  | overridden by rule 1 for plain groups
+                    allow #, allow $share/b/a      | overridden by rule 1, because
+                    deny a, allow $share/b/a       | overridden by rule 1, because
                     deny secret/#                  | everything is denied
                     allow $share/b/#               | allows a share name but no topic
                     """)
     void aRuleThatCannotWorkGetsAWarningWithTheFix(String rules, String fix) throws Exception {
         assertThat(load(rules).warnings()).singleElement().asString().contains("rotamq.yaml:", fix);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "allow jobs/#, allow $share/pool/jobs/#",
+                "allow jobs/# subscribe, allow $share/+/jobs/#",
+                "allow jobs/#, allow $share/pool/#"
+            })
+    void theRuleThatAdmitsToADurableGroupGetsNoWarning(String rules) throws Exception {
+        LoadedConfiguration loaded = load(rules);
+
+        assertThat(admitsToDurableGroup(loaded)).isTrue();
+        assertThat(admitsToDurableGroup(load(rules.split(", ", -1)[0]))).isFalse();
+        assertThat(loaded.warnings()).isEmpty();
+    }
+
+    @Test
+    void aDenialThatClosesADurableGroupIsNotSaidToBeRemovable() throws Exception {
+        LoadedConfiguration loaded = load("allow jobs/#, deny $share/pool/#, allow #");
+
+        assertThat(admitsToDurableGroup(loaded)).isFalse();
+        assertThat(admitsToDurableGroup(load("allow jobs/#, allow #"))).isTrue();
+        assertThat(loaded.warnings()).singleElement().asString().endsWith("above that rule");
+    }
+
+    private static boolean admitsToDurableGroup(LoadedConfiguration loaded) {
+        return AccessRules.of(loaded.configuration().security().acl())
+                .joinDurable(
+                        Identity.offline("worker", null),
+                        SubscriptionFilter.parse("$share/pool/jobs/#"),
+                        1)
+                .equals(Decision.ALLOWED);
     }
 
     private LoadedConfiguration load(String rules) throws Exception {
