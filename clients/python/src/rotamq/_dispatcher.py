@@ -158,7 +158,10 @@ class Dispatcher:
         while delivery := self._for_threads.get():
             result, error = None, None
             try:
-                result = self._handler(delivery.job)
+                if delivery.job.cancelled:  # another worker may have its key by now
+                    error = Retry("it was stopped before it began")
+                else:
+                    result = self._handler(delivery.job)
             except BaseException as raised:  # even SystemExit is only a failed attempt
                 error = raised
             if os.getpid() != process:

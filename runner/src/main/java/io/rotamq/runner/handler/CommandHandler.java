@@ -128,12 +128,14 @@ public final class CommandHandler implements JobHandler {
     }
 
     private Process start(ProcessBuilder builder, JobFiles files, ErrorOutput errors)
-            throws IOException {
+            throws IOException, InterruptedException {
         List<File> temporary = new ArrayList<>(files.linked());
         temporary.add(errors.file());
         Watchdog.INSTANCE.expect(temporary);
         try {
             errors.capture(builder);
+            // On a busy machine, the steps so far can outlast the lease.
+            Execution.throwIfStopped();
             Process process = reaper.start(builder);
             Watchdog.INSTANCE.started(process);
             return process;

@@ -36,6 +36,7 @@ public record Execution(
         Runnable task =
                 () -> {
                     try {
+                        throwIfStopped();
                         outcome.complete(work.call());
                     } catch (InterruptedException e) {
                         outcome.complete(STOPPED);
@@ -46,5 +47,12 @@ public record Execution(
         Thread thread = threads.newThread(task);
         thread.start();
         return new Execution(outcome, thread::interrupt, errorOutput);
+    }
+
+    /** On that thread: a stopped job must not begin, since another worker may have its key. */
+    static void throwIfStopped() throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
     }
 }
