@@ -159,9 +159,8 @@ class Dispatcher:
             result, error = None, None
             try:
                 if delivery.job.cancelled:  # another worker may have its key by now
-                    error = Retry("it was stopped before it began")
-                else:
-                    result = self._handler(delivery.job)
+                    raise Retry("it was stopped before it began")
+                result = self._handler(delivery.job)
             except BaseException as raised:  # even SystemExit is only a failed attempt
                 error = raised
             if os.getpid() != process:
