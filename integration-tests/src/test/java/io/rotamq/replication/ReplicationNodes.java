@@ -83,7 +83,8 @@ final class ReplicationNodes implements AutoCloseable {
                                         new RaftEndpoint("127.0.0.1", 0, null),
                                         port -> "127.0.0.1:" + port,
                                         storage(name),
-                                        bootstrapWait),
+                                        bootstrapWait,
+                                        false),
                                 new FailingRegistry(registry));
             } catch (IOException e) {
                 registry.close();

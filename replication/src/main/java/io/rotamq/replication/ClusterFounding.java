@@ -89,6 +89,10 @@ final class ClusterFounding {
         if (!absent.isEmpty()) {
             return "waiting for the peers %s, which may have the cluster's data".formatted(absent);
         }
+        if (settings.superseded()) {
+            // The older nodes are restarting, and would have to evict a new cluster again.
+            return "waiting for the nodes with the older data to write their records to etcd";
+        }
         if (founders.isEmpty() && candidates.size() < settings.replicas() && !wait.hasElapsed()) {
             return "neither etcd nor the nodes %s have a cluster: waiting for a node with data, or for %d nodes; to create one with fewer, start with --set cluster.bootstrap-wait=0s"
                     .formatted(candidates.keySet(), settings.replicas());

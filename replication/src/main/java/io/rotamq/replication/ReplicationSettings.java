@@ -15,6 +15,7 @@ import java.util.function.IntFunction;
  * @param advertise gives the {@code host:port} for other nodes from the bound port
  * @param storage of the node's own store; all other files go beside its directory
  * @param bootstrapWait how long a node without data waits for others before it creates a cluster
+ * @param superseded whether this node has just deleted its cluster in favour of an older one
  */
 public record ReplicationSettings(
         String node,
@@ -24,7 +25,8 @@ public record ReplicationSettings(
         RaftEndpoint endpoint,
         IntFunction<String> advertise,
         StorageSettings storage,
-        Duration bootstrapWait) {
+        Duration bootstrapWait,
+        boolean superseded) {
 
     GroupName ownStore() {
         return new GroupName.NodeStore(node);

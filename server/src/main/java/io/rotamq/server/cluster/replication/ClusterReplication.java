@@ -60,6 +60,7 @@ public final class ClusterReplication implements AutoCloseable {
     private volatile @Nullable Replication running;
     private volatile String startFailure = "";
     private volatile boolean demoted;
+    private volatile boolean superseded;
     private volatile Slots.Demand demand = Slots.Demand.UNMAPPED;
 
     /**
@@ -157,10 +158,12 @@ public final class ClusterReplication implements AutoCloseable {
                     ClusterEviction.run(all, supersedes);
                 }
             }
-            case ClusterConflict.Superseded _ when SupersededData.deleteIfEmpty(settings) ->
-                    LOG.warn(
-                            "Other nodes have the cluster's data, and this node has stored nothing:"
-                                    + " joining them");
+            case ClusterConflict.Superseded _ when SupersededData.deleteIfEmpty(settings) -> {
+                superseded = true;
+                LOG.warn(
+                        "Other nodes have the cluster's data, and this node has stored nothing:"
+                                + " joining them");
+            }
             default -> throw e;
         }
     }
@@ -233,7 +236,8 @@ public final class ClusterReplication implements AutoCloseable {
                                 cluster.link().host(), options.port(), tls(cluster.link())),
                         advertise,
                         Objects.requireNonNull(storage),
-                        options.bootstrapWait());
+                        options.bootstrapWait(),
+                        superseded);
         EtcdRegistry session = new EtcdRegistry(etcd);
         try {
             replication =
