@@ -161,12 +161,12 @@ class ClusterUsersIT {
 
         // The node that missed the removal refills etcd first.
         try (ConfiguredBroker b = node("b")) {
-            assertThat(login(b, ann)).isZero();
-            RawClient stale = b.client(bob);
             awaitMirrored(b);
+            assertThat(b.login(bob)).as("until all nodes are back").isEqualTo(UNAVAILABLE);
             try (ConfiguredBroker a = node("a")) {
+                assertThat(login(b, bob)).isEqualTo(0x86);
                 assertThat(login(a, bob)).isEqualTo(0x86);
-                stale.expectDisconnect(0x87);
+                assertThat(login(b, ann)).isZero();
                 awaitMirrored(a);
             }
         }

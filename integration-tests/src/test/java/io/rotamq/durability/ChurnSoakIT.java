@@ -96,7 +96,7 @@ class ChurnSoakIT {
             }
             assertThat(broker.kick(round + "-" + i)).isTrue();
         }
-        admin.streams("DELETE", "/" + round, "");
+        admin.streams("DELETE", "/" + round + "?discard=true", "");
     }
 
     private Usage measure(BrokerProcess broker, Admin admin) throws Exception {

@@ -242,7 +242,7 @@ class ConsistentBackupIT {
         assertThat(backUp("a").warnings())
                 .singleElement()
                 .asString()
-                .contains("may lack messages of node-c", "earlier release: c");
+                .contains("may lack messages of node-c", "(down or starting: c)");
         assertThat(keysIn("a")).contains("of c");
 
         nodes.stop("c");
