@@ -291,6 +291,7 @@ class FailingJobsSimulationTest {
                             Callback.of(_ -> confirmed.run(), _ -> {}));
                 } else if (lot < 8) {
                     poison.removeIf(_ -> random.nextInt(4) == 0);
+                    checker.askedToRedrive(world.wall());
                     Redrives.start(streams, 3, ignored());
                 } else if (lot < 10 && world instanceof StreamCluster) {
                     int slots = 1 + random.nextInt(partitions);

@@ -69,6 +69,7 @@ final class JobOrderChecker {
     private final Set<Place> skipped = new HashSet<>();
     private final Set<String> done = new HashSet<>();
     private final List<Seek> seeks = new ArrayList<>();
+    private final List<Long> redrives = new ArrayList<>();
     private final Map<String, Purge> purges = new HashMap<>();
 
     /** The jobs that a purge may have taken. */
@@ -106,6 +107,10 @@ final class JobOrderChecker {
         int index = seeks.size();
         seeks.add(new Seek(time, false));
         return () -> seeks.set(index, new Seek(time, true));
+    }
+
+    void askedToRedrive(long time) {
+        redrives.add(time);
     }
 
     void askedToPurge(Collection<String> jobs) {
@@ -209,7 +214,16 @@ final class JobOrderChecker {
                                 && each.step <= until.step)
                 .anyMatch(each ->
                         seeks.stream().anyMatch(seek -> seek.time <= each.time)
-                                && byPlace.get(copy).getFirst().step < each.step);
+                                && (byPlace.get(copy).getFirst().step < each.step
+                                        || wasRedrivenBefore(each)));
+    }
+
+    /** The seek may have come before the copy's first turn. */
+    private boolean wasRedrivenBefore(Attempt replayed) {
+        return givenUpAt.getOrDefault(Place.of(replayed.job), List.of()).stream()
+                .anyMatch(letter ->
+                        redrives.stream()
+                                .anyMatch(time -> letter <= time && time <= replayed.time));
     }
 
     /** Jobs from before a seek may still be on their way, and an election may undo it. */
