@@ -62,11 +62,7 @@ final class Cursor implements PartitionProgress.Position {
      */
     private final NavigableSet<Long> handedOver = new TreeSet<>();
 
-    /**
-     * By key, an offset that an earlier leader has sent. It had finished the key's earlier jobs,
-     * although a crash may have lost that.
-     */
-    private final Map<String, Long> finishedBefore = new HashMap<>();
+    private final ClaimedKeys claimed = new ClaimedKeys();
 
     ReplayedRange replayed = ReplayedRange.NONE;
 
@@ -138,13 +134,14 @@ final class Cursor implements PartitionProgress.Position {
         withheld.forEach(delayed::remove);
         withheld.clear();
         handedOver.clear();
-        finishedBefore.clear();
+        claimed.clear();
         leases.voidNames();
     }
 
     /** Makes everything from this offset on unread, to be stored and loaded again. */
     void unreadFrom(long offset) {
         unacknowledged.removeFromLog(offset);
+        claimed.clear();
         leases.voidNames();
         next = offset;
     }
@@ -264,18 +261,13 @@ final class Cursor implements PartitionProgress.Position {
 
     /** Notes that the earlier jobs of the record's key are finished. */
     void finishBefore(StreamRecord record) {
-        finishedBefore.merge(record.key(), record.offset(), Math::max);
+        claimed.add(record);
+        revision++;
     }
 
     /** Whether a record that is being read precedes one given to {@link #finishBefore}. */
     boolean wasFinished(StreamRecord record) {
-        if (finishedBefore.isEmpty()) {
-            return false;
-        }
-        if (scan == next) {
-            finishedBefore.clear();
-        }
-        return record.offset() < finishedBefore.getOrDefault(record.key(), -1L);
+        return claimed.hasLater(record);
     }
 
     /** Undoes {@link #withhold}. */
@@ -402,6 +394,8 @@ final class Cursor implements PartitionProgress.Position {
     byte[] encode() {
         byte[] leased = leases.encode();
         boolean replaying = position() < replayed.to();
+        claimed.removeThrough(scan);
+        int entries = attempts.size() + handedOver.size() + claimed.size() + 1;
         ByteBuffer out =
                 ByteBuffer.allocate(
                         1
@@ -409,7 +403,7 @@ final class Cursor implements PartitionProgress.Position {
                                 + Long.BYTES
                                 + (replaying ? ReplayedRange.BYTES : 0)
                                 + unacknowledged.encodedSize()
-                                + (attempts.size() + handedOver.size() + 1) * 2 * Long.BYTES);
+                                + entries * 2 * Long.BYTES);
         unacknowledged.writeTo(
                 out.put(leased.length == 0 ? VERSION : WITH_LEASES).put(leased).putLong(next));
         if (replaying) {
@@ -418,6 +412,7 @@ final class Cursor implements PartitionProgress.Position {
         attempts.forEach((offset, each) ->
                 out.putLong(offset).putInt(each.deliveries()).putInt(each.failures()));
         handedOver.forEach(offset -> out.putLong(~offset).putLong(0));
+        claimed.writeTo(out);
         return out.putLong(OUTCOMES_FROM).putLong(outcomesFrom).array();
     }
 
@@ -443,13 +438,13 @@ final class Cursor implements PartitionProgress.Position {
             long offset = in.getLong();
             if (offset == OUTCOMES_FROM) {
                 cursor.outcomesFrom = in.getLong();
-                continue;
-            }
-            Attempts ended = new Attempts(in.getInt(), in.getInt());
-            if (offset < 0) {
+            } else if (ClaimedKeys.isEntry(offset)) {
+                cursor.claimed.load(offset, in.getLong());
+            } else if (offset < 0) {
                 cursor.handedOver.add(~offset);
+                in.getLong();
             } else {
-                cursor.attempts.put(offset, ended);
+                cursor.attempts.put(offset, new Attempts(in.getInt(), in.getInt()));
             }
         }
         return cursor;

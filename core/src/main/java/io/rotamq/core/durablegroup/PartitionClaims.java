@@ -309,6 +309,8 @@ final class PartitionClaims {
     private void apply(Received received, Map<Long, StreamRecord> records) {
         LeaseReport report = received.report();
         Map<JobName, RecordDelivery> unnamed = new LinkedHashMap<>(of(report.id().worker()));
+        // A job that is refused may outlast its connection, which then reports it as lost.
+        boolean refusedLoss = false;
         for (LeaseReport.Result each : report.results()) {
             RecordDelivery delivery = unnamed.remove(each.name());
             if (delivery == null && each.result().kind() != JobResult.Kind.UNSENT) {
@@ -316,6 +318,8 @@ final class PartitionClaims {
             }
             if (delivery != null) {
                 deliveries.ended(delivery, each.result());
+            } else if (each.name().partition() == partition) {
+                refusedLoss |= each.result().isLoss() && report.state() == LeaseReport.State.AWAY;
             }
         }
         Consumer<LeaseConfirmation> reply = received.reply();
@@ -326,7 +330,7 @@ final class PartitionClaims {
             return;
         }
         List<JobName> refused = grant(report, unnamed, records);
-        if (refused.isEmpty()) {
+        if (refused.isEmpty() && !refusedLoss) {
             leases.claimed(report.id().worker());
         }
         LeaseConfirmation confirmation =

@@ -113,10 +113,9 @@ final class PartitionReader {
             }
             if (record.isFor(definition.id())
                     && definition.filter().matches(record.topic())
-                    && !wasFinished(record)
                     && !cursor.replayed.repeats(record, partition, context.streamId())) {
                 outcomes.met(record);
-                if (!endsUnsent(record)) {
+                if (!wasFinished(record) && !endsUnsent(record)) {
                     return record;
                 }
             }
@@ -126,13 +125,17 @@ final class PartitionReader {
         return null;
     }
 
-    /** A crash has lost how such a job ended. Under newest-only, it need not have run. */
+    /** A crash has lost how such a job ended, and it need not have run. */
     private boolean wasFinished(StreamRecord record) {
-        boolean finished = cursor.wasFinished(record);
-        if (finished && context.definition().runsNewestOnly()) {
-            superseded(record.offset());
+        if (!cursor.wasFinished(record)) {
+            return false;
         }
-        return finished;
+        if (context.definition().runsNewestOnly()) {
+            superseded(record.offset());
+        } else if (!endsUnsent(record)) {
+            ended(record.offset(), JobOutcome.State.UNKNOWN);
+        }
+        return true;
     }
 
     /** Where the group's jobs end. Those after a change are in another stream. */

@@ -4,6 +4,7 @@ import static io.rotamq.core.stream.JobOrderChecker.require;
 
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -25,7 +26,7 @@ final class LeaseChecker {
     private final Set<String> returned = new HashSet<>();
 
     /** The worker that answers for each unsaved result. */
-    private final Map<String, String> unsaved = new HashMap<>();
+    private final Map<String, Holder> unsaved = new HashMap<>();
 
     private final Set<String> saved = new HashSet<>();
     private final Map<String, Integer> failures = new HashMap<>();
@@ -87,7 +88,7 @@ final class LeaseChecker {
         if (result.equals("done")) {
             returned.add(job.payload());
             outcomes.returned(job);
-            unsaved.put(job.payload(), worker);
+            unsaved.put(job.payload(), new Holder(worker, job));
         } else if (result.equals("retry")) {
             failures.merge(job.payload(), 1, Integer::sum);
         }
@@ -95,7 +96,9 @@ final class LeaseChecker {
 
     /** The broker says that a {@code done} is saved. A late one, which it has ignored, is not. */
     void saved(String worker, LeasedJob job) {
-        if (unsaved.remove(job.payload(), worker)) {
+        Holder holder = unsaved.get(job.payload());
+        if (holder != null && holder.worker().equals(worker)) {
+            unsaved.remove(job.payload());
             saved.add(job.payload());
         }
     }
@@ -113,7 +116,16 @@ final class LeaseChecker {
     void leaseLost(String worker) {
         agenda.note(worker + " has lost its lease");
         leasesLost++;
-        unsaved.values().removeIf(worker::equals);
+        abandonResults(worker);
+    }
+
+    private void abandonResults(String worker) {
+        for (Holder each : List.copyOf(unsaved.values())) {
+            if (each.worker().equals(worker)) {
+                unsaved.remove(each.job().payload());
+                outcomes.abandoned(each.job());
+            }
+        }
     }
 
     /** A worker has lost its connection before a renewal, so no deadline tells when it is late. */
@@ -124,7 +136,7 @@ final class LeaseChecker {
     /** An orderly exit excuses no lost attempt. */
     void exited(String worker, boolean orderly) {
         departures += orderly ? 0 : 1;
-        unsaved.values().removeIf(worker::equals);
+        abandonResults(worker);
         running.values().removeIf(each -> each.worker().equals(worker));
     }
 

@@ -444,6 +444,21 @@ abstract class LeaseContract<W extends StreamWorld> {
         assertThat(other.payloads()).containsExactly("k:0");
     }
 
+    /** Its worker may not have heard that it is to stop. */
+    @Test
+    void aJobThatASeekStopsKeepsItsKeyWhenItsConnectionEnds() {
+        declare(GroupType.KEY_SHARED);
+        LeaseClient worker = busyWorker();
+        LeaseClient other = worker("b", 1);
+        world.seek(Position.EARLIEST);
+        pass(500);
+        worker.cut();
+        pass(12_000);
+        assertThat(other.seen).isEmpty();
+        pass(4_000);
+        assertThat(other.payloads()).containsExactly("k:0");
+    }
+
     @Test
     void theJobsBehindAFailedOneAreRecalledAndFollowItAgain() {
         declare(GroupType.FAILOVER);

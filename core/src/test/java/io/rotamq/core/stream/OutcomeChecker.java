@@ -24,7 +24,8 @@ import java.util.Set;
 /**
  * Cancels and looks up jobs while they run, and checks the answers. A job that was reported as
  * cancelled never begins, no outcome changes once it was reported, and a job is done only if a
- * handler has returned from it, with that handler's result.
+ * handler has returned from it, with that handler's result. It is unknown only if its worker could
+ * not repeat the result, or a crash may have lost its cancellation.
  */
 final class OutcomeChecker {
     private final StreamWorld world;
@@ -32,6 +33,7 @@ final class OutcomeChecker {
     private final boolean keeps;
     private final boolean supersedes;
     private final Set<JobId> requested = new HashSet<>();
+    private final Set<JobId> abandoned = new HashSet<>();
     private final Map<JobId, JobOutcome> reported = new HashMap<>();
     private final Map<JobId, Set<String>> results = new HashMap<>();
     private JobId latest = place(0, 0);
@@ -63,6 +65,11 @@ final class OutcomeChecker {
 
     void returned(LeasedJob job) {
         results.computeIfAbsent(place(job), _ -> new HashSet<>()).add(job.result());
+    }
+
+    /** Its worker has exited or lost its lease before the result was saved. */
+    void abandoned(LeasedJob job) {
+        abandoned.add(place(job));
     }
 
     /** About a job near the one that began last, without waiting for the answer. */
@@ -122,6 +129,11 @@ final class OutcomeChecker {
                     !keeps || results.get(place).contains(outcome.ending().result()),
                     "a result is wrong",
                     place + ": " + outcome);
+        } else if (outcome.state() == JobOutcome.State.UNKNOWN) {
+            require(
+                    abandoned.contains(place) || requested.contains(place),
+                    "an outcome is lost",
+                    place);
         } else if (outcome.state() != JobOutcome.State.SUPERSEDED || !supersedes) {
             require(
                     outcome.state() == JobOutcome.State.CANCELLED && requested.contains(place),

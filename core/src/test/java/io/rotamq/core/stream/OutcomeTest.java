@@ -7,6 +7,8 @@ import io.rotamq.core.job.outcome.JobOutcome;
 import io.rotamq.core.job.outcome.JobOutcome.State;
 import io.rotamq.core.job.request.JobRequest.Action;
 import io.rotamq.core.job.retry.FailedAttempt;
+import io.rotamq.core.port.GroupOption;
+import io.rotamq.core.port.KeyAffinity;
 import io.rotamq.core.stream.StreamClient.Seen;
 import io.rotamq.core.stream.model.GroupType;
 import io.rotamq.core.stream.model.Position;
@@ -54,6 +56,44 @@ class OutcomeTest extends OutcomeRig {
         assertThat(ending.attempts()).isEqualTo(3);
         assertThat(ending.errors()).map(FailedAttempt::number).containsExactly(1, 2);
         assertThat(ending.result()).isEqualTo("{\"defect\":\n\"é\"}");
+    }
+
+    @Test
+    void theJobsThatNeverRanAreNotDoneAlthoughALaterOneOutlastsItsLeader() {
+        declare(GroupType.KEY_SHARED, KEEPING);
+        LeaseClient worker = worker("a", 1);
+        world.publish(1, "k");
+        world.connect("device", 1, 0).publish("orders/k", world.next("k"), 1, 1);
+        world.settle();
+        world.publish(1, "k");
+        pass(2_000);
+        worker.finishAll();
+        assertThat(worker.runningPayloads()).containsExactly("k:2");
+        restart();
+        worker.finishAll();
+
+        assertThat(LongStream.range(0, 3).mapToObj(offset -> outcome(offset).state()))
+                .containsExactly(State.DONE, State.EXPIRED, State.DONE);
+    }
+
+    @Test
+    void anOutcomeThatIsLostWithItsLeaderAndItsWorkerIsUnknown() {
+        declare(GroupType.KEY_SHARED, KEEPING.with(GroupOption.AFFINITY, KeyAffinity.NONE));
+        LeaseClient dead = worker("a", 1);
+        world.publish(2, "k");
+        LeaseClient other = worker("b", 1);
+        dead.leaving = true;
+        pass(500);
+        dead.end("k:0", "done\nlost");
+        assertThat(other.runningPayloads()).containsExactly("k:1");
+        workers.remove(dead);
+        restart();
+        pass(20_000);
+
+        // In a cluster, the worker's node repeats the result.
+        assertThat(outcome(0).state())
+                .isEqualTo(world instanceof StreamCluster ? State.DONE : State.UNKNOWN);
+        assertThat(other.payloads()).containsExactly("k:1");
     }
 
     @Test

@@ -58,8 +58,10 @@ class StandaloneLeaseTest extends LeaseContract<StreamWorld> {
         assertThat(world.status().lag()).isZero();
     }
 
-    @Test
-    void aClaimShowsThatTheEarlierJobsOfItsKeyAreFinished() {
+    /** The further crashes come while the partition waits for the dead worker. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aClaimShowsThatTheEarlierJobsOfItsKeyAreFinished(int crashes) {
         declare(GroupType.KEY_SHARED);
         LeaseClient dead = busyWorker();
         LeaseClient other = worker("b", 1);
@@ -68,10 +70,13 @@ class StandaloneLeaseTest extends LeaseContract<StreamWorld> {
         dead.finishAll();
         assertThat(other.payloads()).containsExactly("k:1");
         dead.connection = null;
-        other.connection = null;
-        world.crash();
-        other.connect();
-        other.finishAll();
+        for (int i = 0; i < crashes; i++) {
+            other.connection = null;
+            world.crash();
+            other.connect();
+            other.finishAll();
+            pass(2_000);
+        }
         pass(20_000);
         assertThat(other.payloads()).containsExactly("k:1");
         assertThat(world.status().lag()).isZero();

@@ -23,7 +23,7 @@ public record JobOutcome(State state, @Nullable Ending ending) {
         SUPERSEDED,
         /** Discarded, removed by a limit, or taken by no worker. */
         DROPPED,
-        /** It ended so long ago that its partition cannot tell how. */
+        /** It ended too long ago to tell how, or a crash has lost that. */
         UNKNOWN
     }
 

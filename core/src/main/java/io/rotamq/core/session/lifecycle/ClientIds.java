@@ -1,8 +1,7 @@
 package io.rotamq.core.session.lifecycle;
 
+import io.rotamq.core.port.Sha256;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -33,11 +32,6 @@ final class ClientIds {
 
     private String digest(long n) {
         byte[] input = ByteBuffer.allocate(2 * Long.BYTES).putLong(seed).putLong(n).array();
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(input);
-            return HexFormat.of().formatHex(digest, 0, BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return HexFormat.of().formatHex(Sha256.create().digest(input), 0, BYTES);
     }
 }

@@ -3,13 +3,13 @@ package io.rotamq.core.stream.gate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rotamq.core.port.Log;
+import io.rotamq.core.port.Sha256;
 import io.rotamq.core.stream.log.OwnedLog;
 import io.rotamq.core.stream.model.Callback;
 import io.rotamq.core.stream.model.StreamRecord;
 import java.nio.ByteBuffer;
 import java.security.DigestException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -30,7 +30,7 @@ final class RecentIds {
 
     private final GateBudget budget;
     private final IdTable table = new IdTable();
-    private final MessageDigest sha256 = sha256();
+    private final MessageDigest sha256 = Sha256.create();
     private final ByteBuffer digest = ByteBuffer.allocate(sha256.getDigestLength());
 
     private final IdBlock block = new IdBlock();
@@ -49,14 +49,6 @@ final class RecentIds {
 
     RecentIds(GateBudget budget) {
         this.budget = budget;
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-256", e);
-        }
     }
 
     /** Leaves out the ids up to that time. */

@@ -1,10 +1,10 @@
 package io.rotamq.core.stream.log;
 
 import io.rotamq.core.port.Log;
+import io.rotamq.core.port.Sha256;
 import io.rotamq.core.stream.model.Callback;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -152,12 +152,7 @@ public final class StreamIds {
 
     /** A digest, so that the id tells nothing about the seed. */
     private long newId(byte[] firstRecord, long wallMillis) {
-        MessageDigest digest;
-        try {
-            digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        MessageDigest digest = Sha256.create();
         ByteBuffer numbers = ByteBuffer.allocate(3 * Long.BYTES);
         digest.update(numbers.putLong(seed).putLong(firstOwn).putLong(wallMillis).array());
         long random = ByteBuffer.wrap(digest.digest(firstRecord)).getLong();
