@@ -74,8 +74,11 @@ final class LeaseChecker {
                     job);
             latest.put(job.key(), job);
         } else {
+            // A crash may lose that a job has run. If it is then cancelled, it supersedes nothing.
             require(
-                    before.offset() == job.offset() || returned.contains(job.payload()),
+                    before.offset() == job.offset()
+                            || returned.contains(job.payload())
+                            || (supersedes && outcomes.mayBeCancelled(before)),
                     "a job was overtaken by " + before,
                     job);
         }

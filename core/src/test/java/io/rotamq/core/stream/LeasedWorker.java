@@ -197,7 +197,8 @@ final class LeasedWorker {
             if (joined) {
                 socket.write(Disconnect.of(ReasonCode.SUCCESS, Details.NONE));
             }
-            exit(joined && results.isEmpty());
+            // Without its DISCONNECT, the broker cannot tell an exit from a death.
+            exit(joined && results.isEmpty() && !socket.isSevered());
         }
     }
 

@@ -74,6 +74,10 @@ final class WorkerSocket extends FakeConnection {
         }
     }
 
+    boolean isSevered() {
+        return severed;
+    }
+
     boolean isAnswered() {
         return answered;
     }
