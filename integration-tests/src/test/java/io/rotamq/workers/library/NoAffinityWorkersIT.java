@@ -146,8 +146,15 @@ class NoAffinityWorkersIT {
         List<String> sent = new ArrayList<>(numbers(1, 25));
         sent.addAll(numbers(10, 20));
         Collections.shuffle(sent, new Random(99));
+        int split = sent.indexOf("1") + 1;
 
-        publish(sent);
+        publish(sent.subList(0, split));
+        awaitEffects(numbers(1, 4));
+        // Only three records close a gap, and a device could get one worker for all by chance.
+        String first =
+                Fixtures.column(url, "SELECT worker FROM effect WHERE device = 'A'").getFirst();
+        workers.remove(Integer.parseInt(first.replace(stream + "-", ""))).close();
+        publish(sent.subList(split, sent.size()));
 
         awaitEffects(numbers(1, 25));
         assertDevicesHaveChangedTheirWorker();
