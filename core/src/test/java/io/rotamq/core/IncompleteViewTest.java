@@ -3,7 +3,9 @@ package io.rotamq.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rotamq.core.ClusterWorld.Box;
+import io.rotamq.core.cluster.Cluster;
 import io.rotamq.core.cluster.ClusterSettings;
+import io.rotamq.core.cluster.registry.Registry;
 import io.rotamq.core.port.Authenticator;
 import io.rotamq.core.port.ConnectionInfo;
 import io.rotamq.core.port.CoreSettings;
@@ -158,6 +160,36 @@ class IncompleteViewTest {
             adopted.removeIf(world::goesOnStopping);
             world.pass(100);
         }
+    }
+
+    /** Else a node that is slow to apply it takes the others for lost, and adopts them. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theViewIsOutdatedUntilAllOfASnapshotHasBeenApplied(boolean restarted) {
+        ClusterWorld world = world(1, true, false);
+        Box box = world.box("n1");
+        if (restarted) {
+            world.kill("n1");
+            box = world.restart("n1", box);
+        } else {
+            box.registry.loseWatch();
+        }
+        Cluster cluster = box.node.cluster();
+        List<Boolean> outdated = new ArrayList<>();
+        Cluster.RecordListener probe =
+                new Cluster.RecordListener() {
+                    @Override
+                    public void snapshot(List<Registry.Entry> records, long revision) {
+                        outdated.add(cluster.isOutdated());
+                    }
+                };
+        cluster.accessListener(probe); // before the nodes
+        cluster.ruleListener(probe); // after the owners of sessions
+        world.pass(2_000);
+
+        assertThat(outdated).containsExactly(true, true);
+        assertThat(cluster.isOutdated()).isFalse();
+        assertThat(cluster.membership().liveNodes()).containsExactly("n2", "n3");
     }
 
     @Test

@@ -49,7 +49,6 @@ final class RegistryWatcher implements Registry.Watcher {
 
     @Override
     public void snapshot(List<Entry> all, long revision) {
-        membership.outdated(null);
         applying = true;
         accessListener.snapshot(all, revision); // before any client is admitted
         // A fleet's users may be most of the entries, and each pass below parses every key.
@@ -96,6 +95,8 @@ final class RegistryWatcher implements Registry.Watcher {
         if (presence != null) {
             presence.snapshot(entries, revision);
         }
+        // Only now: until then, a node or a session that the view lacks need not be gone.
+        membership.outdated(null);
         hasSnapshot = true;
         applying = false;
         if (own.stream().noneMatch(this::isRegistration)) {
