@@ -32,7 +32,14 @@ public record Manual(Path root, String machine) {
      * Tables that compare only their own rows, and so can come from another machine than the page.
      */
     private static final Set<String> WITH_OWN_MACHINE =
-            Set.of("job-queues", "pool-wait", "pool-backlog", "pool-rate", "slow-leader", "drain");
+            Set.of(
+                    "job-queues",
+                    "pool-wait",
+                    "pool-backlog",
+                    "pool-rate",
+                    "reconnect",
+                    "slow-leader",
+                    "drain");
 
     private static final Pattern BLOCK =
             Pattern.compile("<!-- measure (\\S+) -->([^<]*+(?:<(?!!--)[^<]*+)*+)<!-- end -->");

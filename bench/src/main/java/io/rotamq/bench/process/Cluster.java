@@ -54,7 +54,11 @@ public record Cluster(String name, @Nullable EtcdProcess external, List<Node> no
     }
 
     public void awaitSettled() {
-        Wait.until("the cluster to settle", Wait.LIMIT, Duration.ofMillis(200), this::isSettled);
+        awaitSettled(Wait.LIMIT);
+    }
+
+    public void awaitSettled(Duration limit) {
+        Wait.until("the cluster to settle", limit, Duration.ofMillis(200), this::isSettled);
     }
 
     public boolean isSettled() throws IOException {

@@ -146,7 +146,11 @@ public final class Node implements Target {
     }
 
     public void awaitReady() {
-        process().await(name + " to start", () -> process().isAlive() && isReady());
+        awaitReady(Wait.LIMIT);
+    }
+
+    public void awaitReady(Duration limit) {
+        process().await(name + " to start", limit, () -> process().isAlive() && isReady());
     }
 
     /** Whether the current process has printed its ready line, which gives its addresses. */

@@ -78,7 +78,7 @@ public final class Child {
         await(what, Wait.LIMIT, condition);
     }
 
-    private void await(String what, Duration limit, Wait.Condition condition) {
+    public void await(String what, Duration limit, Wait.Condition condition) {
         Wait.until(
                 what,
                 limit,

@@ -8,10 +8,12 @@ import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Target;
 import io.rotamq.testkit.process.BrokerLauncher;
 import io.rotamq.testkit.process.Commands;
+import io.rotamq.testkit.process.Wait;
 import io.rotamq.tools.bench.report.Figure;
 import io.rotamq.tools.bench.report.FleetResult;
 import io.rotamq.tools.client.BrokerAddress;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -163,8 +165,11 @@ final class Trial {
 
     private void start(Node node) throws IOException {
         harness.progress("starting " + node.name());
-        node.start();
-        ((Cluster) broker).awaitSettled();
+        // It shares the cores with the fleet's return, so it gets the fleet's time too.
+        Duration limit = Wait.LIMIT.plusSeconds(Math.round(harness.runSeconds()));
+        node.launch();
+        node.awaitReady(limit);
+        ((Cluster) broker).awaitSettled(limit);
     }
 
     /** Waits for the devices, and verifies them once every generator's are back. */
