@@ -95,7 +95,7 @@ final class RegistryWatcher implements Registry.Watcher {
         if (presence != null) {
             presence.snapshot(entries, revision);
         }
-        // Only now: until then, a node or a session that the view lacks need not be gone.
+        // Last, or a node or a session that has not been applied yet would count as gone.
         membership.outdated(null);
         hasSnapshot = true;
         applying = false;
