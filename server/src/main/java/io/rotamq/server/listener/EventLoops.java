@@ -111,6 +111,7 @@ public final class EventLoops implements Waker {
 
     /** Lets the loops run ahead of the node's other threads. Call it after {@link #start}. */
     public void raisePriority() {
+        ThreadPriority.raiseCompiler();
         loops.forEach(loop -> loop.executor().execute(ThreadPriority::raise));
     }
 
