@@ -92,6 +92,9 @@ final class RocksDbOptions implements AutoCloseable {
                 .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
                 .setParanoidChecks(true)
                 .setMaxOpenFiles(settings.openFiles())
+                // In the default 64 shards, two tables of a replica can evict each other. A flush
+                // would then reopen them for each range deletion, which can take minutes.
+                .setTableCacheNumshardbits(0)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(4 * MIB)
                 .setKeepLogFileNum(4)
