@@ -93,7 +93,7 @@ final class RocksDbOptions implements AutoCloseable {
                 .setParanoidChecks(true)
                 .setMaxOpenFiles(settings.openFiles())
                 // In the default 64 shards, two tables of a replica can evict each other. A flush
-                // would then reopen them for each range deletion, which can take minutes.
+                // would then reopen them for each range deletion, and stall for seconds.
                 .setTableCacheNumshardbits(0)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(4 * MIB)
