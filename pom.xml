@@ -781,9 +781,14 @@
         <enforcer.skip>true</enforcer.skip>
         <test.reports>${maven.multiModuleProjectDirectory}/target/check/${suite}/${project.artifactId}</test.reports>
         <tempDir>surefire-${suite}</tempDir>
-        <!-- In a short run the optimising compiler costs more processor time than it saves. -->
+        <!--
+          In a short run the optimising compiler costs more processor time than it saves.
+          The sizes and the threshold avoid the full collections in which the heap and the metaspace would grow and
+          the code cache be swept. On busy cores one can outlast Raft's election timeout, and depose a test's leaders.
+        -->
         <test.compiler-options>
-          -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC
+          -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:SweeperThreshold=90
+          -XX:+UseSerialGC -XX:InitialRAMPercentage=10 -Xmn192m -XX:MetaspaceSize=512m
           -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
         </test.compiler-options>
         <!-- Netty encrypts each TLS key into a key store in memory. -->
