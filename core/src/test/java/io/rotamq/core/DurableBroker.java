@@ -174,6 +174,9 @@ public final class DurableBroker {
         private final String id;
         private int receiveMaximum = 100;
 
+        /** The Reason String of the latest CONNACK or SUBACK. */
+        public @Nullable String reason;
+
         public Peer(int shard, String id) {
             super(DurableBroker.this::shard, shard);
             this.id = id;
@@ -236,12 +239,17 @@ public final class DurableBroker {
         @Override
         public void send(Packet packet) {
             switch (packet) {
-                case Connack connack ->
-                        received.add(
-                                connack.reasonCode().isError()
-                                        ? "REFUSED"
-                                        : connack.sessionPresent() ? "RESUMED" : "NEW");
-                case Suback suback -> received.add(name("SUBACK", suback.reasonCodes()));
+                case Connack connack -> {
+                    reason = connack.properties().details().reasonString();
+                    received.add(
+                            connack.reasonCode().isError()
+                                    ? "REFUSED"
+                                    : connack.sessionPresent() ? "RESUMED" : "NEW");
+                }
+                case Suback suback -> {
+                    reason = suback.details().reasonString();
+                    received.add(name("SUBACK", suback.reasonCodes()));
+                }
                 case Unsuback unsuback -> received.add(name("UNSUBACK", unsuback.reasonCodes()));
                 case Pubrel(var pid, var _, var _) -> received.add("PUBREL " + pid);
                 case Puback(var pid, var code, var _) -> received.add(name("PUBACK", pid, code));

@@ -340,7 +340,8 @@ public final class ConnectHandler {
         }
         if (expiry > 0 && isNew && !loop.storage().canStore()) {
             sessions.release(clientId);
-            refusals.refuse(connect, client, noRoom, "the disk is nearly full");
+            refusals.refuse(
+                    connect, client, noRoom, PublishResult.Refused.by(loop.storage()).reason());
             return;
         }
         SessionLifecycle.Opened opened =

@@ -3,6 +3,7 @@ package io.rotamq.core.connection;
 import io.rotamq.core.port.CoreSettings;
 import io.rotamq.core.port.loop.EventLoop;
 import io.rotamq.core.publish.ControlCharacterPolicy;
+import io.rotamq.core.publish.PublishResult;
 import io.rotamq.core.publish.route.Routes;
 import io.rotamq.core.session.Session;
 import io.rotamq.mqtt.ReasonCode;
@@ -93,7 +94,8 @@ record SubscribeChecks(EventLoop loop, Routes routes) {
         if (session.subscription(filter) == null
                 && session.isDurable()
                 && !loop.storage().canStore()) {
-            return new Refused(ReasonCode.QUOTA_EXCEEDED, "the disk is nearly full");
+            return new Refused(
+                    ReasonCode.QUOTA_EXCEEDED, PublishResult.Refused.by(loop.storage()).reason());
         }
         ClientAccess.Refusal refusal =
                 peer.access.refusal(peer.access.request(subscribe, filter, request.qos()), session);

@@ -58,13 +58,8 @@ public final class PublishAdmission {
             return Refused.MEMORY_FULL;
         }
         if (!storage.canStore() && (storesPacketId || needsStore(match, message))) {
-            if (storage.isUnavailable()) {
-                return Refused.NO_QUORUM;
-            }
-            if (storage.hasFailed()) {
-                return Refused.STORE_FAILED;
-            }
-            return isDeadLetter(message) ? null : Refused.DISK_FULL;
+            Refused cause = Refused.by(storage);
+            return cause == Refused.DISK_FULL && isDeadLetter(message) ? null : cause;
         }
         return null;
     }

@@ -3,6 +3,7 @@ package io.rotamq.core.publish;
 import io.rotamq.core.cluster.forward.PendingRemoteAck;
 import io.rotamq.core.plaingroup.Backpressure;
 import io.rotamq.core.port.DropReason;
+import io.rotamq.core.port.loop.ShardStorage;
 import io.rotamq.core.stream.delay.DelayedTopic;
 import io.rotamq.mqtt.ReasonCode;
 import java.util.List;
@@ -134,6 +135,14 @@ public sealed interface PublishResult {
         Refused(DropReason dropReason, String reason) {
             this.dropReason = dropReason;
             this.reason = reason;
+        }
+
+        /** Why that storage, which cannot store now, does not. */
+        public static Refused by(ShardStorage storage) {
+            if (storage.isUnavailable()) {
+                return NO_QUORUM;
+            }
+            return storage.hasFailed() ? STORE_FAILED : DISK_FULL;
         }
 
         public DropReason dropReason() {

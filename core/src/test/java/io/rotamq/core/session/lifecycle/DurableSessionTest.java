@@ -11,6 +11,7 @@ import io.rotamq.mqtt.Publish;
 import io.rotamq.mqtt.Will;
 import io.rotamq.mqtt.topic.TopicName;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class DurableSessionTest {
@@ -245,6 +246,26 @@ class DurableSessionTest {
         broker.settle();
         assertThat(old.news()).containsExactly("3/1/1");
         assertThat(passing.news()).contains("PUBACK 3");
+    }
+
+    @Test
+    void aRefusalTellsAFailedStoreFromAFullDisk() {
+        Peer old = broker.peer(0, "old").connect();
+        broker.settle();
+
+        broker.store().setFreeBytes(5);
+        assertThat(refusals(old)).containsOnly("the disk is nearly full");
+
+        broker.store().fail("fenced");
+        assertThat(refusals(old)).allMatch(reason -> reason.contains("its disk failed"));
+    }
+
+    /** The reasons for which a new session and a new subscription are refused. */
+    private List<String> refusals(Peer subscriber) {
+        Peer fresh = broker.peer(0, "fresh").connect();
+        subscriber.subscribe("t", 1);
+        broker.settle();
+        return List.of(fresh.reason, subscriber.reason);
     }
 
     @Test
