@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.rotamq.testkit.process.BrokerLauncher;
 import io.rotamq.testkit.process.Child;
 import io.rotamq.testkit.process.Commands;
+import io.rotamq.testkit.process.FreePort;
 import io.rotamq.testkit.process.Wait;
 import io.rotamq.testkit.process.Workspace;
 import io.rotamq.tools.client.BrokerAddress;
@@ -85,6 +86,13 @@ public final class Node implements Target {
     /** Changes a setting from the next start on. */
     public void set(String key, String value) {
         overrides.put(key, value);
+    }
+
+    /** Before the start, for a node that may be fenced: it then opens its listeners again. */
+    public Node withFixedPorts() {
+        set("mqtt.port", Integer.toString(FreePort.take()));
+        set("admin.port", Integer.toString(FreePort.take()));
+        return this;
     }
 
     /** Sends this admin token with each request. */

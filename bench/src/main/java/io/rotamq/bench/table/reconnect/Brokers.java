@@ -2,6 +2,7 @@ package io.rotamq.bench.table.reconnect;
 
 import io.rotamq.bench.measure.Build;
 import io.rotamq.bench.measure.Harness;
+import io.rotamq.bench.process.Cluster;
 import io.rotamq.bench.process.HttpEndpoint;
 import io.rotamq.bench.process.Node;
 import io.rotamq.bench.process.Probe;
@@ -52,8 +53,8 @@ final class Brokers implements AutoCloseable {
 
     Target rotamq(Build build, Setup setup) throws IOException {
         return switch (setup.kind()) {
-            case CLUSTER -> build.clusterFromFolder();
-            case SMALL_HEAP_CLUSTER -> build.withHeap("512m").clusterFromFolder();
+            case CLUSTER -> cluster(build);
+            case SMALL_HEAP_CLUSTER -> cluster(build.withHeap("512m"));
             case PLAIN -> build.node();
             case TLS -> tlsNode(build);
             case CLIENT_CERTIFICATES ->
@@ -94,6 +95,11 @@ final class Brokers implements AutoCloseable {
     @Override
     public void close() {
         hook.close();
+    }
+
+    private static Cluster cluster(Build build) throws IOException {
+        List<Node> nodes = build.prepareFromFolder().stream().map(Node::withFixedPorts).toList();
+        return new Cluster(build.name(), null, nodes).start();
     }
 
     private Node tlsNode(Build build, String... more) throws IOException {

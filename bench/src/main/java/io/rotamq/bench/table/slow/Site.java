@@ -7,7 +7,6 @@ import io.rotamq.bench.process.EtcdMember;
 import io.rotamq.bench.process.Folder;
 import io.rotamq.bench.process.Node;
 import io.rotamq.testkit.process.Commands;
-import io.rotamq.testkit.process.FreePort;
 import io.rotamq.testkit.process.SlowDisk;
 import io.rotamq.testkit.process.Wait;
 import java.io.IOException;
@@ -74,13 +73,9 @@ final class Site implements AutoCloseable {
         SlowDisk disk = disks.get(name);
         // Linux shares the CPU among sessions first, so a busy node cannot starve the other nodes
         // or the clients in this process.
-        Node node =
-                build.through(Commands.of("setsid", disk == null ? List.of() : disk.wrapper()))
-                        .prepare(name, folder.settingsFor(name));
-        // A node that was fenced opens its listeners again.
-        node.set("mqtt.port", Integer.toString(FreePort.take()));
-        node.set("admin.port", Integer.toString(FreePort.take()));
-        return node;
+        return build.through(Commands.of("setsid", disk == null ? List.of() : disk.wrapper()))
+                .prepare(name, folder.settingsFor(name))
+                .withFixedPorts();
     }
 
     Cluster cluster() {
