@@ -88,7 +88,7 @@ public final class Node implements Target {
         overrides.put(key, value);
     }
 
-    /** Before the start, for a node that may be fenced: it then opens its listeners again. */
+    /** Call before the start. A fenced node reopens its listeners, and would take other ports. */
     public Node withFixedPorts() {
         set("mqtt.port", Integer.toString(FreePort.take()));
         set("admin.port", Integer.toString(FreePort.take()));

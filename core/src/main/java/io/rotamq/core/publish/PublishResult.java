@@ -137,7 +137,7 @@ public sealed interface PublishResult {
             this.reason = reason;
         }
 
-        /** Why that storage, which cannot store now, does not. */
+        /** The cause of a refusal while {@link ShardStorage#canStore} is false. */
         public static Refused by(ShardStorage storage) {
             if (storage.isUnavailable()) {
                 return NO_QUORUM;
