@@ -64,6 +64,24 @@ class NoAffinityDatabaseIT {
         pool.rotamq("groups", "resume", pool.name);
     }
 
+    /**
+     * Returns how many jobs each key has had. One backlog is not enough: while the others wait for
+     * SQLite's lock, the runner that has it is the only free one, and keeps its keys.
+     */
+    private static int workUntilKeysHaveChangedRunner(DatabasePool pool) throws SQLException {
+        String pairs = "SELECT DISTINCT key || runner FROM job";
+        int done = 0;
+        while (done < 500 && pool.column(pairs).size() <= 2 * KEYS.length()) {
+            publish(pool, done, done + 10);
+            pool.awaitNoLag();
+            done += 10;
+        }
+        assertThat(pool.column(pairs))
+                .as("keys have changed their runner")
+                .hasSizeGreaterThan(2 * KEYS.length());
+        return done;
+    }
+
     private static void assertOneRowEachInOrder(DatabasePool pool, int each) throws SQLException {
         List<String> numbers = IntStream.range(0, each).mapToObj(String::valueOf).toList();
         for (int i = 0; i < KEYS.length(); i++) {
@@ -84,20 +102,20 @@ class NoAffinityDatabaseIT {
             Child victim =
                     processes.start(
                             pool.arguments(pool.url, "--sql", insert("victim"), "--batch=2"));
-            publish(pool, 0, 100);
-            eventually(() -> assertThat(pool.column("SELECT runner FROM job")).contains("victim"));
+            int done = workUntilKeysHaveChangedRunner(pool);
+
+            publish(pool, done, done + 100);
+            String backlog = "SELECT runner FROM job WHERE n >= " + done;
+            eventually(() -> assertThat(pool.column(backlog)).contains("victim"));
             victim.kill();
             pool.awaitNoLag();
-            assertOneRowEachInOrder(pool, 100);
-            assertThat(pool.column("SELECT DISTINCT key || runner FROM job"))
-                    .as("keys have changed their runner")
-                    .hasSizeGreaterThan(2 * KEYS.length());
+            assertOneRowEachInOrder(pool, done + 100);
 
             pool.rotamq("groups", "seek", pool.name, "earliest");
-            publish(pool, 100, 110);
+            publish(pool, done + 100, done + 110);
             pool.awaitNoLag();
 
-            assertOneRowEachInOrder(pool, 110);
+            assertOneRowEachInOrder(pool, done + 110);
             assertThat(first.log() + second.log()).doesNotContain("gone back in time");
         }
     }
